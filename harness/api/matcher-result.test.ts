@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { FIXTURES } from "../dev/testing/released-files.ts";
-import { joinedReport } from "../report/join-reports.ts";
 import { comparedWith } from "../report/known.ts";
+import { joinedReport } from "../report/parts/join-reports.ts";
 import type { Report } from "../report/report.ts";
 import { returnedReport } from "./call/returned-report.ts";
 import { matcherResult } from "./matcher-result.ts";
-import { readReport } from "./report-file.ts";
+import { readReport } from "./reports/report-file.ts";
 
 const saved = (name: string): Promise<Report> => readReport(join(FIXTURES, "format-1", name, "report.json"));
 const [pass, fail, inconclusive] = await Promise.all([saved("pass"), saved("fail"), saved("inconclusive")]);

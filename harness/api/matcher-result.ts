@@ -1,8 +1,8 @@
 /** What `toBeIdempotent` says about a report. */
 import { join } from "node:path";
+import { limitText } from "../report/reporters/failures/told-causes.ts";
 import { printable } from "../report/reporters/printable.ts";
-import { limitText } from "../report/reporters/told-causes.ts";
-import { failingCauses } from "./failing-causes.ts";
+import { failingCauses } from "./failures/failing-causes.ts";
 import type { Report, RunOptions } from "./public-types.ts";
 
 /** The report has the rest. */

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { delimiter, dirname, join, resolve, sep } from "node:path";
 import { shellWord } from "../core/shell-word.ts";
 import { packageRoot } from "./package.ts";
-import { shownPath } from "./shown-path.ts";
+import { shownPath } from "./reports/shown-path.ts";
 
 export interface Caller {
   /** The path of the program, as Node.js was given it. */

@@ -2,15 +2,15 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Failure } from "../core/fail.ts";
+import type { Whole } from "../report/parts/whole.ts";
 import type { Report } from "../report/report.ts";
-import { resultOf } from "../report/reporters/known-text.ts";
-import type { Whole } from "../report/whole.ts";
+import { resultOf } from "../report/reporters/failures/known-text.ts";
 import type { Progress } from "../runner/progress.ts";
-import type { FinishedRun } from "./finished-run.ts";
-import { readReport } from "./report-file.ts";
-import { saveReports } from "./save-reports.ts";
+import { readReport } from "./reports/report-file.ts";
+import { saveReports } from "./reports/save-reports.ts";
+import type { FinishedRun } from "./run/finished-run.ts";
+import { saveWhole, type WholeRun, wholeOf } from "./run/whole-run.ts";
 import { storedRun } from "./stored-run.ts";
-import { saveWhole, type WholeRun, wholeOf } from "./whole-run.ts";
 
 const HISTORY = "history.ndjson";
 

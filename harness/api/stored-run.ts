@@ -6,7 +6,7 @@ import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import { withProof } from "../judge/proof/proof.ts";
 import { readAnyHistory } from "../recording/read-history.ts";
-import { clientReportOf } from "../report/make-client-report.ts";
+import { clientReportOf } from "../report/client/make-client-report.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
 import type { Progress } from "../runner/progress.ts";

@@ -19,7 +19,7 @@ import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { readHistory } from "../recording/read-history.ts";
-import type { BenchReport } from "../report/bench-report.ts";
+import type { BenchReport } from "../report/bench/bench-report.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";

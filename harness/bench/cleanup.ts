@@ -6,8 +6,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../model/target/operation.ts";
-import { type Quantile, SAMPLES_MIN, SHARES } from "../report/bench-report.ts";
-import type { CleanupReport, Tail } from "../report/cleanup-report.ts";
+import { type Quantile, SAMPLES_MIN, SHARES } from "../report/bench/bench-report.ts";
+import type { CleanupReport, Tail } from "../report/bench/cleanup-report.ts";
 import { addExpiringRecords, fillError, newPrefix } from "./expired-records.ts";
 import { type Generated, generate } from "./generator.ts";
 import type { LoadTarget } from "./load-target.ts";

@@ -1,6 +1,6 @@
 /** What one request of each class costs, exactly: counted by the stores during single requests, before the load. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BenchClass } from "../report/bench-class.ts";
+import type { BenchClass } from "../report/bench/bench-class.ts";
 import { mainDatabases } from "../stores/list.ts";
 import { type Costs, type Meters, requestCosts } from "../stores/request-costs.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";

@@ -1,9 +1,9 @@
 /** Builds the report from everything that a bench has measured and judged. */
 import type { Judgement } from "../judge/judge.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { BENCH_CLASSES } from "../report/bench-class.ts";
-import type { BenchReport, BenchTarget } from "../report/bench-report.ts";
-import type { Volume } from "../report/storage-report.ts";
+import { BENCH_CLASSES } from "../report/bench/bench-class.ts";
+import type { BenchReport, BenchTarget } from "../report/bench/bench-report.ts";
+import type { Volume } from "../report/bench/storage-report.ts";
 import { benchTimelineOf } from "./bench-timeline.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";

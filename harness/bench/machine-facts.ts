@@ -1,6 +1,6 @@
 /** The machine on which figures were measured. */
 import { cpus, release, totalmem, type } from "node:os";
-import type { BenchReport } from "../report/bench-report.ts";
+import type { BenchReport } from "../report/bench/bench-report.ts";
 
 export function machineFacts(): BenchReport["machine"] {
   return {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Cycle, RecordBytes } from "../report/storage-report.ts";
+import type { Cycle, RecordBytes } from "../report/bench/storage-report.ts";
 import { projectionOf, storedAt } from "./projection.ts";
 
 const SIZE: RecordBytes = { answer: "small", records: 600, body: 200, row: 500, toast: 100, index: 150 };

@@ -1,6 +1,6 @@
 /** Single requests before the load, one after another. */
 import { describe } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench-class.ts";
+import type { BenchClass } from "../report/bench/bench-class.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { Sender } from "./sender/sender.ts";
 

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { invariants } from "../judge/invariants/list.ts";
-import type { BenchReport } from "../report/bench-report.ts";
-import { benchMarkdown } from "../report/reporters/bench-markdown.ts";
-import { benchTerminal } from "../report/reporters/bench-terminal.ts";
-import { storagePlot } from "../report/reporters/storage-plot.ts";
+import type { BenchReport } from "../report/bench/bench-report.ts";
+import { benchMarkdown } from "../report/reporters/bench/bench-markdown.ts";
+import { benchTerminal } from "../report/reporters/bench/bench-terminal.ts";
+import { storagePlot } from "../report/reporters/bench/storage-plot.ts";
 import { parseTarget } from "../target-file/target-file.ts";
 import { bench } from "./bench.ts";
 

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
-import type { Cycle, StorageReport } from "../report/storage-report.ts";
+import type { Cycle, StorageReport } from "../report/bench/storage-report.ts";
 import { mainDatabases } from "../stores/list.ts";
 import { DatabaseError } from "../stores/postgres/session.ts";
 import type { StoreGrowth } from "../stores/store.ts";

@@ -5,7 +5,7 @@ import { Failure } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
 import { serversIn, urlOf } from "../environment/backend.ts";
 import { Environment } from "../environment/environment.ts";
-import { watchWallClock } from "../environment/wall-clock.ts";
+import { watchWallClock } from "../environment/machine/wall-clock.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { BENCH_SCENARIO } from "../model/run/scenario.ts";

@@ -7,7 +7,7 @@ import { type Random, randomOf } from "../core/random.ts";
 import { type AttemptPlan, BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { matchesAny } from "../model/target/contract.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench-class.ts";
+import type { BenchClass } from "../report/bench/bench-class.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../runner/sending/operation-names.ts";
 import type { Stage } from "../runner/stage.ts";

@@ -3,9 +3,9 @@
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { type Session, sessionOf } from "../api/debug-session.ts";
-import { run } from "../api/engine.ts";
-import type { RecordedViolation } from "../api/recorded-violation.ts";
+import { type Session, sessionOf } from "../api/failures/debug-session.ts";
+import type { RecordedViolation } from "../api/failures/recorded-violation.ts";
+import { run } from "../api/run/engine.ts";
 import { escaped } from "../core/escaped.ts";
 import { messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";

@@ -2,14 +2,14 @@
 
 import { dirname, resolve } from "node:path";
 import { Command } from "commander";
-import { knownReports } from "../api/known-reports.ts";
+import { knownReports } from "../api/failures/known-reports.ts";
 import { ownCommand } from "../api/own-command.ts";
 import { historyAt, partsBeside, saveStoredWhole, storedWhole } from "../api/stored-parts.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { shellWord } from "../core/shell-word.ts";
-import { resultOf } from "../report/reporters/known-text.ts";
+import { resultOf } from "../report/reporters/failures/known-text.ts";
 import { seeSignals } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { collect } from "../terminal/repeatable-options.ts";

@@ -2,14 +2,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { chosenTarget } from "../api/chosen-target.ts";
-import { checkHasKeys } from "../api/part-scenarios.ts";
-import { readReport } from "../api/report-file.ts";
+import { readReport } from "../api/reports/report-file.ts";
+import { chosenTarget } from "../api/target/chosen-target.ts";
+import { checkHasKeys } from "../api/target/part-scenarios.ts";
 import { Failure } from "../core/fail.ts";
 import { isDescribedAsIn } from "../model/run/replay-settings.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { clientGuide } from "../report/client-guide.ts";
+import { clientGuide } from "../report/client/client-guide.ts";
 import type { Report } from "../report/report.ts";
 
 interface Options {

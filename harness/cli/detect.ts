@@ -1,9 +1,9 @@
 /** `idemproof detect`: prints how a service treats keys, beside the contract that its target file claims. */
 import { Command } from "commander";
-import { backendsOf, type EnvironmentChoices } from "../api/backends.ts";
-import { chosenTarget } from "../api/chosen-target.ts";
-import { checkHosts } from "../api/hosts.ts";
-import { checkHasKeys } from "../api/part-scenarios.ts";
+import { backendsOf, type EnvironmentChoices } from "../api/run/backends.ts";
+import { chosenTarget } from "../api/target/chosen-target.ts";
+import { checkHosts } from "../api/target/hosts.ts";
+import { checkHasKeys } from "../api/target/part-scenarios.ts";
 import { contracts } from "../contracts/list.ts";
 import { exitCodes } from "../core/exit.ts";
 import { Failure } from "../core/fail.ts";

@@ -4,8 +4,8 @@
 
 import { resolve } from "node:path";
 import { Command } from "commander";
-import { type ExploreChoices, exploreTarget } from "../api/explore-target.ts";
-import { partsAt } from "../api/target-parts.ts";
+import { type ExploreChoices, exploreTarget } from "../api/explore/explore-target.ts";
+import { partsAt } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { durationMs } from "./options/duration.ts";

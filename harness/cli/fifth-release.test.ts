@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { readReport } from "../api/report-file.ts";
+import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";

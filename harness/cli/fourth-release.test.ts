@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { readReport } from "../api/report-file.ts";
+import { readReport } from "../api/reports/report-file.ts";
 import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES } from "../dev/testing/released-files.ts";
 

@@ -3,8 +3,8 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
 import { type FuzzChoices, fuzzTarget } from "../api/fuzz/fuzz-target.ts";
-import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run-size.ts";
-import { partsAt } from "../api/target-parts.ts";
+import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
+import { partsAt } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { several } from "../terminal/repeatable-options.ts";

@@ -1,7 +1,7 @@
 /** What every command does around its own work. */
 
 import type { Command } from "commander";
-import { rememberReportFolder } from "../api/last-page.ts";
+import { rememberReportFolder } from "../api/reports/last-page.ts";
 import { adviseAtDeadline } from "../terminal/interruption.ts";
 import { noticeOwnTarget } from "./output/notice.ts";
 import { unjudgedLines } from "./unjudged-histories.ts";

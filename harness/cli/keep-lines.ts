@@ -1,6 +1,6 @@
 /** The requests of a recipe as lines of a shell script. Whatever has a secret is in a variable, and is not printed. */
 import { escapedCommand } from "../core/escaped.ts";
-import { quoted, variableOf } from "../report/curl.ts";
+import { quoted, variableOf } from "../report/failures/curl.ts";
 import type { ManualStep } from "../runner/debug-recipe.ts";
 import { AttemptBuilder, type BuiltAttempt } from "../runner/sending/attempt-builder.ts";
 import type { Stage } from "../runner/stage.ts";

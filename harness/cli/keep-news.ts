@@ -1,6 +1,6 @@
 /** One line for each response and call while `again --keep` runs. They are in no database and no log. */
 
-import type { Session } from "../api/debug-session.ts";
+import type { Session } from "../api/failures/debug-session.ts";
 import { escaped } from "../core/escaped.ts";
 import { trialIn } from "../model/run/recipe.ts";
 import { keylessKindOf } from "../model/run/related.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
-import { accepts } from "../environment/port.ts";
+import { accepts } from "../environment/network/port.ts";
 import { PostgresSession } from "../stores/postgres/session.ts";
 
 let directory = "";

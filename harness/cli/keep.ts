@@ -2,8 +2,8 @@
 
 import { once } from "node:events";
 import { join } from "node:path";
-import type { RunningEnvironments } from "../api/engine.ts";
-import { shownPath } from "../api/shown-path.ts";
+import { shownPath } from "../api/reports/shown-path.ts";
+import type { RunningEnvironments } from "../api/run/engine.ts";
 import { shellWord } from "../core/shell-word.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { type Database, databasesIn } from "../environment/store.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Command } from "commander";
-import { readKnown } from "../api/report-file.ts";
+import { readKnown } from "../api/reports/report-file.ts";
 import { warn } from "../core/warning.ts";
 import { knownFileOf } from "../report/known.ts";
 import { type KnownFile, knownFileText } from "../report/known-file.ts";

@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import { Argument, Command } from "commander";
 import { packageRoot } from "../api/package.ts";
+import { shownPath } from "../api/reports/shown-path.ts";
 import { loadScenarios } from "../api/scenarios.ts";
-import { shownPath } from "../api/shown-path.ts";
-import { shippedTargets } from "../api/targets.ts";
+import { shippedTargets } from "../api/target/targets.ts";
 import { contracts } from "../contracts/list.ts";
 import { clientInvariants } from "../judge/client/invariants/list.ts";
 import { invariants } from "../judge/invariants/list.ts";

@@ -7,7 +7,7 @@ import { mergeLoads } from "../api/merge/merge-loads.ts";
 import { mergeRuns } from "../api/merge/merge-runs.ts";
 import type { MergeChoices } from "../api/merge/output.ts";
 import { exitCodeOf } from "../core/exit.ts";
-import { loadMarkdown } from "../report/reporters/load-markdown.ts";
+import { loadMarkdown } from "../report/reporters/load/load-markdown.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { collect } from "../terminal/repeatable-options.ts";
 import { folderPath } from "./options/options.ts";

@@ -1,8 +1,8 @@
 /** One run of a command that runs several target files. Its progress names the target. */
 
-import { type RunOptions, run } from "../api/engine.ts";
-import { type EngineChoices, engineOptionsOf } from "../api/engine-options.ts";
 import { fuzzRun } from "../api/fuzz/fuzz-run.ts";
+import { type RunOptions, run } from "../api/run/engine.ts";
+import { type EngineChoices, engineOptionsOf } from "../api/run/engine-options.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";

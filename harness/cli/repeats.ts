@@ -1,12 +1,12 @@
 /** Runs a recorded violation several times, for `replay` and `again`. */
 
 import { resolve } from "node:path";
-import type { EnvironmentChoices } from "../api/backends.ts";
-import { type RunOptions, run } from "../api/engine.ts";
-import { engineOptionsOf } from "../api/engine-options.ts";
-import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/interleaving-again.ts";
-import type { RecordedViolation } from "../api/recorded-violation.ts";
-import { prefixed } from "../api/run-parts.ts";
+import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/explore/interleaving-again.ts";
+import type { RecordedViolation } from "../api/failures/recorded-violation.ts";
+import type { EnvironmentChoices } from "../api/run/backends.ts";
+import { type RunOptions, run } from "../api/run/engine.ts";
+import { engineOptionsOf } from "../api/run/engine-options.ts";
+import { prefixed } from "../api/run/run-parts.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { reportOf } from "../report/make-report.ts";

@@ -2,15 +2,15 @@
 
 import { resolve } from "node:path";
 import { Command } from "commander";
-import type { EnvironmentChoices } from "../api/backends.ts";
-import { type RecordedViolation, recordedViolation } from "../api/recorded-violation.ts";
-import { shownPath } from "../api/shown-path.ts";
-import type { GivenAgain } from "../api/target-source.ts";
+import { type RecordedViolation, recordedViolation } from "../api/failures/recorded-violation.ts";
+import { shownPath } from "../api/reports/shown-path.ts";
+import type { EnvironmentChoices } from "../api/run/backends.ts";
+import type { GivenAgain } from "../api/target/target-source.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
-import { interleavingTitle } from "../report/reporters/interleaving-text.ts";
+import { interleavingTitle } from "../report/reporters/failures/interleaving-text.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";

@@ -3,10 +3,10 @@
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { Command } from "commander";
-import { lastPage, newestPageIn } from "../api/last-page.ts";
 import { ownCommand } from "../api/own-command.ts";
-import { PAGE, writeReportFiles } from "../api/save-reports.ts";
-import { shownPath } from "../api/shown-path.ts";
+import { lastPage, newestPageIn } from "../api/reports/last-page.ts";
+import { PAGE, writeReportFiles } from "../api/reports/save-reports.ts";
+import { shownPath } from "../api/reports/shown-path.ts";
 import { Failure } from "../core/fail.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { folderPath } from "./options/options.ts";
@@ -39,9 +39,12 @@ async function existingPage(reportDir: string | undefined): Promise<string> {
 }
 
 async function writtenPage(given: string, reportDir: string | undefined): Promise<string> {
-  const [{ pageOf }, { storedRun }] = await Promise.all([import("../api/page.ts"), import("../api/stored-run.ts")]);
+  const [{ pageOf }, { storedRun }] = await Promise.all([
+    import("../api/reports/page.ts"),
+    import("../api/stored-run.ts"),
+  ]);
   const { historyAt, partsBeside, storedWhole } = await import("../api/stored-parts.ts");
-  const { pageOfWhole } = await import("../api/whole-run.ts");
+  const { pageOfWhole } = await import("../api/run/whole-run.ts");
   const path = historyAt(given);
   const progress = progressOn(process.stderr);
   const pageOfHistory = async (): Promise<string> => {

@@ -2,10 +2,10 @@
 
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
-import type { DirectOptions } from "../api/direct-target.ts";
-import { TIMEOUT_MS_MAX } from "../api/run-size.ts";
-import { outlinesOf, type RunChoices, runTarget } from "../api/run-target.ts";
-import { partsAt } from "../api/target-parts.ts";
+import { TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
+import { outlinesOf, type RunChoices, runTarget } from "../api/run/run-target.ts";
+import type { DirectOptions } from "../api/target/direct-target.ts";
+import { partsAt } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";

@@ -1,7 +1,7 @@
 /** Users keep histories and reports. These come from commit 9567da2. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readReport } from "../api/report-file.ts";
+import { readReport } from "../api/reports/report-file.ts";
 import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 

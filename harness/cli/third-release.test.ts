@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readReport } from "../api/report-file.ts";
+import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
-import { loadSchema } from "../report/load-report.ts";
+import { loadSchema } from "../report/load/load-report.ts";
 import type { Report } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 

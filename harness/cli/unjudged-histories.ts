@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ownCommand } from "../api/own-command.ts";
-import { shownPath } from "../api/shown-path.ts";
+import { shownPath } from "../api/reports/shown-path.ts";
 import { escaped } from "../core/escaped.ts";
 import { shellWord } from "../core/shell-word.ts";
 

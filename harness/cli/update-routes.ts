@@ -1,8 +1,9 @@
 /** `run --update-routes`. It changes no verdict: it neither answers a question nor accepts a route that was safe. */
-import type { RunChoices } from "../api/run-target.ts";
-import { routeGroupsOf, saveSnapshots } from "../api/save-snapshots.ts";
-import type { TargetPart, TargetParts } from "../api/target-parts.ts";
-import type { WholeRun } from "../api/whole-run.ts";
+
+import { routeGroupsOf, saveSnapshots } from "../api/reports/save-snapshots.ts";
+import type { RunChoices } from "../api/run/run-target.ts";
+import type { WholeRun } from "../api/run/whole-run.ts";
+import type { TargetPart, TargetParts } from "../api/target/target-parts.ts";
 import { Failure } from "../core/fail.ts";
 
 export function forUpdate([first, ...others]: TargetParts, { shard }: RunChoices): TargetParts {

@@ -9,7 +9,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run } from "../api/engine.ts";
+import { run } from "../api/run/engine.ts";
 import { loadScenarios } from "../api/scenarios.ts";
 import { Failure } from "../core/fail.ts";
 import { isSuccess, type Page, publishedServer, type Response } from "../dev/testing/published-server.ts";

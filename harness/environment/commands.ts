@@ -6,11 +6,11 @@ import { type Exchange, exchangeOf } from "../burst/exchange.ts";
 import { Settlement } from "../burst/settlement.ts";
 import { gistOf, outcomeOfExit } from "../model/target/command.ts";
 import { excerpt, type Outcome } from "../model/target/operation.ts";
-import { exitInWords } from "./exit-in-words.ts";
-import { endOfLog } from "./likely-fix.ts";
+import { exitInWords } from "./process/exit-in-words.ts";
 import { LOG_BYTES_MAX } from "./process/process-log.ts";
 import type { KeptProcess, Reaper } from "./process/reaper.ts";
-import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
+import { endOfLog } from "./start/likely-fix.ts";
+import { type CommandOptions, type Names, targetCommand } from "./start/target-command.ts";
 
 /** The name of the log with the output of all runs. */
 export const COMMANDS_LOG = "commands";

@@ -3,10 +3,10 @@
 import { Failure } from "../core/fail.ts";
 import type { Controls, Variables } from "../model/run/controls.ts";
 import type { Restart } from "../probes/tables/emptied-tables.ts";
-import type { Replica } from "./replica.ts";
+import { controlsOverStores } from "./databases/store-controls.ts";
+import type { Replica } from "./replicas/replica.ts";
+import { isSkewed } from "./replicas/skewed-clock.ts";
 import type { Servers } from "./servers.ts";
-import { isSkewed } from "./skewed-clock.ts";
-import { controlsOverStores } from "./store-controls.ts";
 
 /** Keeps the numbers of the paused replicas in `paused`, and adds each restart to `restarts`. */
 export function controlsOver(

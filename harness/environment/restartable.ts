@@ -1,7 +1,7 @@
 /** A server that faults can kill and start again on its port. */
-import { endInWords } from "./exit-in-words.ts";
+import { endInWords } from "./process/exit-in-words.ts";
 import type { KeptProcess } from "./process/reaper.ts";
-import { untilReady } from "./start-on-free-port.ts";
+import { untilReady } from "./start/start-on-free-port.ts";
 
 export interface Restartable {
   readonly name: string;

@@ -6,18 +6,18 @@ import type { LinkState } from "../model/run/scenario.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { Restart } from "../probes/tables/emptied-tables.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
-import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
 import type { Commands } from "./commands.ts";
 import type { ContainerFiles } from "./compose/container-files.ts";
+import { LockWaits } from "./databases/lock-waits.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
 import type { Processor } from "./dependencies/running-processor.ts";
 import type { Failpoints } from "./failpoints.ts";
 import type { LineHook } from "./lines/line-hook.ts";
-import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
+import type { CountedReplicas } from "./replicas/bench-replicas.ts";
 import type { ServiceCopy } from "./sandbox/sandbox.ts";
-import type { StatementFailpoints } from "./statement-failpoints.ts";
+import type { StatementFailpoints } from "./statements/statement-failpoints.ts";
 import type { Workers } from "./work/workers.ts";
 
 /** The folder in which the processes of a service run. */

@@ -2,7 +2,7 @@
 import type { StageName } from "../model/run/event.ts";
 import type { Backends } from "./backend.ts";
 import type { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
-import type { ClusterTemplate } from "./cluster-template.ts";
+import type { ClusterTemplate } from "./databases/cluster-template.ts";
 
 export interface ServerOptions extends Partial<Backends> {
   readonly stage: StageName;

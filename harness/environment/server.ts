@@ -1,7 +1,7 @@
 /** What Idemproof starts beside a target, such as a database: what its start needs, and what it is once it runs. */
 import type { SecureContext } from "node:tls";
 import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
-import type { Snapshots } from "./snapshots.ts";
+import type { Snapshots } from "./databases/snapshots.ts";
 
 export interface ServerOptions {
   /** Texts that must not get into the log: a database logs the whole of a statement that failed. */

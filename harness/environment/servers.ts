@@ -5,17 +5,17 @@ import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import type { Stack } from "./compose/stack.ts";
-import { DATABASE_AUTHORITY } from "./database-tls.ts";
-import { type StartedDatabase, startDatabases, urlsOf } from "./databases.ts";
+import { DATABASE_AUTHORITY } from "./databases/database-tls.ts";
+import { type StartedDatabase, startDatabases, urlsOf } from "./databases/databases.ts";
 import { CallFaults } from "./dependencies/call-faults.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
 import { openProcessor, type Processor, spawnProcessor } from "./dependencies/running-processor.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { Failpoints } from "./failpoints.ts";
-import { type Network, NO_NETWORK, startNetwork, WITHOUT_TOXIPROXY } from "./network.ts";
+import { type Network, NO_NETWORK, startNetwork, WITHOUT_TOXIPROXY } from "./network/network.ts";
 import type { Reaper } from "./process/reaper.ts";
 import type { RunningServer } from "./server.ts";
-import { usedNames } from "./start-names.ts";
+import { usedNames } from "./start/start-names.ts";
 import { type StartedStore, storeNamed } from "./store.ts";
 
 export interface Servers {

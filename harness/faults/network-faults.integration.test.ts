@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { during } from "../dev/testing/fault-tests.ts";
-import { Links } from "../environment/links.ts";
+import { Links } from "../environment/network/links.ts";
 import { Reaper } from "../environment/process/reaper.ts";
 import { startToxiproxy } from "../environment/toxiproxy/toxiproxy.ts";
 import { NETWORK_FAULTS, type NetworkFault } from "../model/run/fault.ts";

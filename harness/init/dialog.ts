@@ -1,7 +1,7 @@
 /** What `init` asks on a terminal. With `--yes`, or without a terminal, its proposals stand. */
 
 import { createInterface, type Interface } from "node:readline";
-import { headerOf } from "../api/direct-target.ts";
+import { headerOf } from "../api/target/direct-target.ts";
 import { Failure } from "../core/fail.ts";
 import { oneLine } from "../detect/client.ts";
 import type { Candidate, Written } from "../detect/sample.ts";

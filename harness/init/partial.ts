@@ -7,11 +7,11 @@ import { suggestion } from "../core/nearest-name.ts";
 import type { KeyPlace } from "../detect/key-place.ts";
 import { type Candidate, isMap, type Written } from "../detect/sample.ts";
 import { targetSchema } from "../model/target/target.ts";
-import { isDottedKey } from "../target-file/dotted-keys.ts";
-import { fileAt, textIn } from "../target-file/file-text.ts";
 import { mapIn, valueIn } from "../target-file/file-value.ts";
+import { isDottedKey } from "../target-file/schema/dotted-keys.ts";
 import { failureOf, withLongContract } from "../target-file/target-file.ts";
-import { YamlSource } from "../target-file/yaml-source.ts";
+import { fileAt, textIn } from "../target-file/text/file-text.ts";
+import { YamlSource } from "../target-file/text/yaml-source.ts";
 import { givenCandidate } from "./operations/given-request.ts";
 
 export interface PartialFile {

@@ -1,10 +1,11 @@
 /** What `init` prints at its end. */
-import { environmentArguments } from "../api/backends.ts";
+
 import { ownCommand } from "../api/own-command.ts";
+import { environmentArguments } from "../api/run/backends.ts";
 import { counted } from "../core/counted.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { oneLine } from "../detect/client.ts";
-import { YamlSource } from "../target-file/yaml-source.ts";
+import { YamlSource } from "../target-file/text/yaml-source.ts";
 import { databaseOf, type InitOptions } from "./options.ts";
 import type { Question } from "./proposal/proposal.ts";
 import { questionText } from "./proposal/table-lines.ts";

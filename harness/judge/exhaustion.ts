@@ -7,8 +7,8 @@ import type { History, Recorded } from "../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { excerpt, withoutIds } from "../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
-import { refusalOf, validOperations } from "./evidence/final-refusal.ts";
-import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses.ts";
+import { refusalOf, validOperations } from "./evidence/responses/final-refusal.ts";
+import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses/responses.ts";
 import { falseRefusals } from "./ledger/false-refusals.ts";
 
 /** The refusals that new operations got in a run, each without what differs from request to request. */

@@ -5,10 +5,10 @@ import type { History } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isWorkFault } from "../model/run/work.ts";
-import type { Absence } from "./evidence/late-call-absence.ts";
-import { missingLateCalls } from "./evidence/missing-late-calls.ts";
+import type { Absence } from "./evidence/calls/late-call-absence.ts";
+import { missingLateCalls } from "./evidence/calls/missing-late-calls.ts";
+import type { WorkDoubt } from "./evidence/effects/work-doubt.ts";
 import { isInLastTry } from "./evidence/tries.ts";
-import type { WorkDoubt } from "./evidence/work-doubt.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { relatedEntriesOf } from "./ledger/related-entries.ts";
 

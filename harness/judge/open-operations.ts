@@ -5,11 +5,11 @@ import type { Reason } from "../model/run/repeat.ts";
 import { isFinal } from "../model/run/retry-policy.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import { isShed, isUnderLoad } from "../model/run/shed-load.ts";
-import { clientsThatGaveUp } from "./evidence/abandoned-keys.ts";
-import { excusesOf, isSlowness } from "./evidence/excuses.ts";
-import { explanationOf } from "./evidence/explanation.ts";
-import { name } from "./evidence/responses.ts";
-import { isVariation } from "./evidence/told-apart.ts";
+import { excusesOf, isSlowness } from "./evidence/excuses/excuses.ts";
+import { explanationOf } from "./evidence/excuses/explanation.ts";
+import { clientsThatGaveUp } from "./evidence/keys/abandoned-keys.ts";
+import { isVariation } from "./evidence/keys/told-apart.ts";
+import { name } from "./evidence/responses/responses.ts";
 import { isInLastTry } from "./evidence/tries.ts";
 
 export function openOperations(history: History): readonly OperationRecord[] {

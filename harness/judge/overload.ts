@@ -5,7 +5,7 @@ import { type Invariant, type InvariantId, type Verdict, type Violation, verdict
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { isCompensated } from "./evidence/reference-use.ts";
+import { isCompensated } from "./evidence/effects/reference-use.ts";
 
 /** No amount of traffic excuses these. */
 export const AT_ANY_LOAD: readonly string[] = [

@@ -2,7 +2,7 @@
 import type { History } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
-import { hasResponse, meaningIn } from "./evidence/responses.ts";
+import { hasResponse, meaningIn } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
 
 /** `others`: why else the scenario is inconclusive. If most responses are 429, that comes first. */

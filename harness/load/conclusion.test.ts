@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { loadTerminal } from "../report/reporters/load-terminal.ts";
+import { loadTerminal } from "../report/reporters/load/load-terminal.ts";
 import { conclude } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
 import { mergedLoad } from "./merged-load.ts";

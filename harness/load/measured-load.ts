@@ -1,12 +1,12 @@
 /** Collects what a load has measured and found. */
 
 import { counted } from "../core/counted.ts";
-import { withFewQuestions } from "../report/few-questions.ts";
-import type { LoadReport, LoadViolation } from "../report/load-report.ts";
-import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load-watched.ts";
-import { countText } from "../report/reporters/load-words.ts";
+import type { LoadReport, LoadViolation } from "../report/load/load-report.ts";
+import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load/load-watched.ts";
+import { withFewQuestions } from "../report/remarks/few-questions.ts";
+import { untestedTexts } from "../report/remarks/untested.ts";
+import { countText } from "../report/reporters/load/load-words.ts";
 import { isQuestion } from "../report/reporters/questions.ts";
-import { untestedTexts } from "../report/untested.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { usesToxiproxy } from "./fault-list.ts";
 import { faultNotes } from "./fault-notes.ts";

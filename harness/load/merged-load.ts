@@ -1,9 +1,9 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
 import { joinedProof } from "../judge/proof/joined-proof.ts";
-import { withFewQuestions } from "../report/few-questions.ts";
-import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
-import { joinedWarnings, joinedWatched } from "../report/load-watched.ts";
+import type { Disruption, LoadFigures, LoadReport } from "../report/load/load-report.ts";
+import { joinedWarnings, joinedWatched } from "../report/load/load-watched.ts";
+import { withFewQuestions } from "../report/remarks/few-questions.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";

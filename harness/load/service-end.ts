@@ -1,6 +1,6 @@
 /** After the traffic: waits for the clients and their jobs, then for the service to be idle, and retries open keys. */
 
-import { countText } from "../report/reporters/load-words.ts";
+import { countText } from "../report/reporters/load/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
 import { TIME_IS_OVER } from "./deadline.ts";
 import { showTimeLeft } from "./live-line.ts";

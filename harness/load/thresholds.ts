@@ -1,9 +1,9 @@
 /** `--threshold 'p99 < 250ms'`: a limit that the service must keep under load. */
 import { microsIn, mistake, oneOf } from "../bench/threshold-text.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { QUANTILES } from "../report/bench-report.ts";
-import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
-import { percentText, rateText, timeText } from "../report/reporters/load-words.ts";
+import { QUANTILES } from "../report/bench/bench-report.ts";
+import type { Disruption, LoadFigures, LoadReport } from "../report/load/load-report.ts";
+import { percentText, rateText, timeText } from "../report/reporters/load/load-words.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
 
 const LATENCIES = [...QUANTILES, "max"] as const;

@@ -4,7 +4,7 @@ import { createServer as createTcpServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePort } from "../environment/port.ts";
+import { freePort } from "../environment/network/port.ts";
 import { Reaper } from "../environment/process/reaper.ts";
 import type { GroundTruthSource, TargetFile } from "../model/target/target.ts";
 import { sqlAt } from "../stores/list.ts";

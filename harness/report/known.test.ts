@@ -8,7 +8,7 @@ import { comparedWith, knownFileOf } from "./known.ts";
 import { knownFileSchema, knownFileText } from "./known-file.ts";
 import { reportOf } from "./make-report.ts";
 import type { Report } from "./report.ts";
-import { knownLines } from "./reporters/known-text.ts";
+import { knownLines } from "./reporters/failures/known-text.ts";
 
 /** A run in which `times` effects belong to one operation, called by another name each time. */
 function ran(times: number, { endpoint = "create", operation = "op", replayed = "1" } = {}): Report {

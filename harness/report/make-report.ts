@@ -1,26 +1,26 @@
 /** Makes the finished report from a judgement. */
 
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
-import { agedClaimNotes, endingClaimsText } from "../judge/evidence/claim-words.ts";
-import { unfollowedReasons } from "../judge/evidence/jobs.ts";
+import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
+import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
 import type { Finding, Judgement } from "../judge/judge.ts";
 import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
 import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
-import { failuresOf, reportedLimits } from "./causes.ts";
-import { excusedIn } from "./excused.ts";
-import { withFewQuestions } from "./few-questions.ts";
-import { foundIn } from "./found.ts";
-import { searchIn, withSequence } from "./make-sequence-report.ts";
+import { failuresOf, reportedLimits } from "./failures/causes.ts";
+import { foundIn } from "./failures/found.ts";
+import { searchIn, withSequence } from "./fuzz/make-sequence-report.ts";
 import { summaryOf } from "./make-summary.ts";
-import { watchedIn } from "./make-watched.ts";
+import { shardNote } from "./parts/shard-report.ts";
 import { raceOf } from "./race.ts";
+import { excusedIn } from "./remarks/excused.ts";
+import { withFewQuestions } from "./remarks/few-questions.ts";
+import { watchedIn } from "./remarks/make-watched.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
 import { fewNames } from "./reporters/few-names.ts";
 import { routesIn } from "./routes/route-table.ts";
-import { shardNote } from "./shard-report.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
 export function reportOf(judgement: Judgement): Report {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { reportOnRecord } from "../dev/testing/reports-on-record.ts";
 import type { ControlResult } from "../model/run/proof.ts";
 import { summaryOf } from "./make-summary.ts";
-import { terminalReport } from "./reporters/terminal.ts";
+import { terminalReport } from "./reporters/terminal/terminal.ts";
 
 const passed = reportOnRecord("pass");
 const OPTIONS = { color: false, callerHeaders: {} };

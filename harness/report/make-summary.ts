@@ -4,10 +4,10 @@ import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
 import type { Harm } from "../model/target/harm.ts";
-import type { Found } from "./found.ts";
+import type { Found } from "./failures/found.ts";
+import { isKeylessRun } from "./parts/report-parts.ts";
+import { sourcesOf } from "./remarks/sources.ts";
 import type { Report } from "./report.ts";
-import { isKeylessRun } from "./report-parts.ts";
-import { sourcesOf } from "./sources.ts";
 import type { Summary, SummaryResult } from "./summary.ts";
 
 /** What a summary needs beside the report, which lists only some violations. */

@@ -9,17 +9,17 @@ import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
-import { reportedAction } from "./keyless.ts";
+import { reportedAction } from "./failures/keyless.ts";
+import { TRIGGERS } from "./failures/trigger.ts";
+import { reportedSearch, reportedSequence } from "./fuzz/sequence-report.ts";
+import { mergedShards } from "./parts/shard-report.ts";
+import { wholeSchema } from "./parts/whole.ts";
 import { proofSchema } from "./proof.ts";
+import { warningSchema, watchedSchema } from "./remarks/watched.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
 import { failedRoute, reportedRoute } from "./reported-route.ts";
 import { reportedSource, reportedTrace } from "./reported-trace.ts";
-import { reportedSearch, reportedSequence } from "./sequence-report.ts";
-import { mergedShards } from "./shard-report.ts";
 import { summarySchema } from "./summary.ts";
-import { TRIGGERS } from "./trigger.ts";
-import { warningSchema, watchedSchema } from "./watched.ts";
-import { wholeSchema } from "./whole.ts";
 
 /** Further violations of an invariant are only counted, unless they lead a cause. */
 export const VIOLATIONS_LISTED_MAX = 10;

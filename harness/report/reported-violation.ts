@@ -5,11 +5,11 @@ import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
 import { faultWords } from "./advice/faults.ts";
 import type { Finding } from "./advice/finding.ts";
-import { curlOf } from "./curl.ts";
-import { actionOf, entryOf, movedAmountTwice } from "./keyless-symptom.ts";
+import { curlOf } from "./failures/curl.ts";
+import { actionOf, entryOf, movedAmountTwice } from "./failures/keyless-symptom.ts";
+import { shownAttempt } from "./failures/shown-attempt.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";
-import { shownAttempt } from "./shown-attempt.ts";
 
 /** Further faults are only in the history. */
 const FAULTS_LISTED_MAX = 4;

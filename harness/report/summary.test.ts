@@ -8,15 +8,15 @@ import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import type { WatchedTables } from "../model/run/footprint.ts";
 import { historyOf } from "../recording/history-builder.ts";
-import { clientGuide } from "./client-guide.ts";
+import { clientGuide } from "./client/client-guide.ts";
 import { reportOf } from "./make-report.ts";
 import { summaryOf } from "./make-summary.ts";
 import { upToDate } from "./older-report.ts";
 import type { Report } from "./report.ts";
 import { htmlReport } from "./reporters/html/report-page.tsx";
 import { junitReport } from "./reporters/junit.ts";
-import { markdownReport } from "./reporters/markdown.ts";
-import { briefReport } from "./reporters/terminal-brief.ts";
+import { markdownReport } from "./reporters/markdown/markdown.ts";
+import { briefReport } from "./reporters/terminal/terminal-brief.ts";
 
 const REPLAY = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
 

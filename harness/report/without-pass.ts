@@ -1,7 +1,7 @@
 /** An interrupted command never passes, even if the signal came after its last request. */
-import type { BenchReport } from "./bench-report.ts";
+import type { BenchReport } from "./bench/bench-report.ts";
 import type { Report } from "./report.ts";
-import { resultOf } from "./reporters/known-text.ts";
+import { resultOf } from "./reporters/failures/known-text.ts";
 
 const INTERRUPTED = "the command was interrupted before its end";
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { batchNumberOf } from "../api/fuzz/search.ts";
-import { sizeOf } from "../api/run-size.ts";
-import { outlinesOf } from "../api/run-target.ts";
+import { sizeOf } from "../api/run/run-size.ts";
+import { outlinesOf } from "../api/run/run-target.ts";
 import { loadScenarios } from "../api/scenarios.ts";
-import { partsAt } from "../api/target-parts.ts";
+import { partsAt } from "../api/target/target-parts.ts";
 import { divideInterleavings, divideScenarios } from "./division.ts";
 
 const parts = await partsAt(undefined);

@@ -1,6 +1,6 @@
 /** How a run ended, and whether all parts of the environment were running until then. */
 
-import { isReached } from "../environment/port.ts";
+import { isReached } from "../environment/network/port.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Micros } from "../model/target/operation.ts";

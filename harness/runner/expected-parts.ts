@@ -1,12 +1,12 @@
 /** The environment as a run would start it for a target file. Plans only check which parts it has. */
 
-import { WITHOUT_TOXIPROXY } from "../environment/network.ts";
-import type { Habits } from "../environment/own-statements.ts";
-import { linkedDatabase } from "../environment/routes.ts";
+import { sqliteFileOf } from "../environment/databases/sqlite-file.ts";
+import { WITHOUT_TOXIPROXY } from "../environment/network/network.ts";
+import { linkedDatabase } from "../environment/network/routes.ts";
+import { skewedClock } from "../environment/replicas/skewed-clock.ts";
 import { alreadyRunning } from "../environment/running-target.ts";
 import { databasesOf, hasDependencies, namesInStart } from "../environment/servers.ts";
-import { skewedClock } from "../environment/skewed-clock.ts";
-import { sqliteFileOf } from "../environment/sqlite-file.ts";
+import type { Habits } from "../environment/statements/own-statements.ts";
 import { type Database, databasesIn } from "../environment/store.ts";
 import type { Controls } from "../model/run/controls.ts";
 import type { LearnedPlace } from "../model/run/statement-fault.ts";

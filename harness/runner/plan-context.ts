@@ -5,7 +5,7 @@
 import { randomOf } from "../core/random.ts";
 import type { CallPlans } from "../environment/dependencies/call-plans.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
-import type { StatementFailpoints } from "../environment/statement-failpoints.ts";
+import type { StatementFailpoints } from "../environment/statements/statement-failpoints.ts";
 import type { Workers } from "../environment/work/workers.ts";
 import type { Controls } from "../model/run/controls.ts";
 import type { Barrier } from "../model/run/event.ts";

@@ -8,17 +8,17 @@ import { namesIn } from "../core/placeholder.ts";
 import { type ClientFile, clientSchema, type DescribedClient, type Place } from "../model/client/client.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
-import { asMeant } from "./as-meant.ts";
-import { contractRules } from "./contract-rules.ts";
 import { withEnvironment } from "./environment-values.ts";
-import { fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
-import { copiedSpaces } from "./foreign-text.ts";
-import { formOf } from "./form.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
-import { schemaMistakes } from "./schema-mistakes.ts";
+import { contractRules } from "./rules/contract-rules.ts";
+import { asMeant } from "./schema/as-meant.ts";
+import { formOf } from "./schema/form.ts";
+import { schemaMistakes } from "./schema/schema-mistakes.ts";
 import { failureOf, withLongContract } from "./target-file.ts";
-import { YamlSource } from "./yaml-source.ts";
+import { fileAt, textIn } from "./text/file-text.ts";
+import { copiedSpaces } from "./text/foreign-text.ts";
+import { YamlSource } from "./text/yaml-source.ts";
 
 /** Options of the command line. They replace what the file says. */
 export interface ClientChoices {

@@ -3,10 +3,10 @@ import { namesIn } from "../core/placeholder.ts";
 import { RUN } from "../model/target/command.ts";
 import type { TargetFile, TargetOperation } from "../model/target/target.ts";
 import { operation as operationSchema } from "../model/target/target-operation.ts";
-import { usesCompose } from "./compose-rules.ts";
 import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
-import { namesForBodies } from "./placeholder-rules.ts";
+import { usesCompose } from "./rules/compose-rules.ts";
+import { namesForBodies } from "./rules/placeholder-rules.ts";
 
 /** A command is always scheduled. Beside `once`, that would be a second mistake. */
 export function withScheduledCommands(value: unknown): unknown {

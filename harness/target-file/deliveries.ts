@@ -1,9 +1,9 @@
 /** Turns the webhooks and messages of a target file into operations, whose key is the id of the message. */
 import { ACKNOWLEDGED } from "../model/target/delivery.ts";
 import type { Delivery, TargetFile, TargetOperation } from "../model/target/target.ts";
-import { usesCompose } from "./compose-rules.ts";
 import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
+import { usesCompose } from "./rules/compose-rules.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
 
 /** `written`: the file as its author wrote it, which shows whether it names a profile. */

@@ -8,8 +8,8 @@ import { secretsInMessage } from "../model/target/message-secrets.ts";
 import { isSecretField, snakeCased } from "../model/target/secret-names.ts";
 import { isLongEnough } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { assignmentsIn, ENV_FILE, SAMPLE } from "./env-text.ts";
-import { decodedText } from "./text-encoding.ts";
+import { assignmentsIn, ENV_FILE, SAMPLE } from "./text/env-text.ts";
+import { decodedText } from "./text/text-encoding.ts";
 
 /** A shorter value also occurs by chance. */
 const CHARACTERS_MIN = 6;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { withEnvironment } from "./environment-values.ts";
-import { copiedMarks } from "./foreign-text.ts";
+import { copiedMarks } from "./text/foreign-text.ts";
 
 const SEED = { seed: 7, numRuns: 300 };
 

@@ -14,12 +14,12 @@ import {
   snapshotNameOf,
 } from "../model/target/journeys.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { ROUTE_KEY } from "./dotted-keys.ts";
-import { withoutHiddenMarks } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
-import { decodedText } from "./text-encoding.ts";
-import { YamlSource } from "./yaml-source.ts";
+import { ROUTE_KEY } from "./schema/dotted-keys.ts";
+import { withoutHiddenMarks } from "./text/file-text.ts";
+import { decodedText } from "./text/text-encoding.ts";
+import { YamlSource } from "./text/yaml-source.ts";
 
 const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords)];
 const EXAMPLE = "such as `POST /orders: once`";

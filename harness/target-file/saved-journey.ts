@@ -2,14 +2,14 @@
 import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type SavedStep, savedJourney } from "../model/target/journeys.ts";
-import { asMeant } from "./as-meant.ts";
 import { withEnvironment } from "./environment-values.ts";
-import { textIn } from "./file-text.ts";
-import { formOf } from "./form.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
-import { schemaMistakes } from "./schema-mistakes.ts";
+import { asMeant } from "./schema/as-meant.ts";
+import { formOf } from "./schema/form.ts";
+import { schemaMistakes } from "./schema/schema-mistakes.ts";
 import { failureOf } from "./target-file.ts";
-import { YamlSource } from "./yaml-source.ts";
+import { textIn } from "./text/file-text.ts";
+import { YamlSource } from "./text/yaml-source.ts";
 
 /** Throws a `usage` failure that lists every mistake. `${env:NAME}` is checked, and stays in the steps. */
 export async function readSavedJourney(path: string): Promise<readonly SavedStep[]> {

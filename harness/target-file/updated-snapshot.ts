@@ -1,8 +1,8 @@
 /** Brings the text of a snapshot up to date. It touches only the lines that change, and never an answer. */
 import { isMap, isNode, parseDocument, stringify } from "yaml";
 import { lostSafety, plainRoute, type RepeatEffect, repeatInWords } from "../model/target/journeys.ts";
-import { withoutHiddenMarks } from "./file-text.ts";
 import { parseSnapshot } from "./route-snapshot.ts";
+import { withoutHiddenMarks } from "./text/file-text.ts";
 
 const HEAD = `# What each route does when its request comes again. Commit this file.
 # A run fails if a route that is safe here runs again. \`idemproof run --update-routes\` updates the file.

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shippedTargets } from "../../harness/api/targets.ts";
+import { shippedTargets } from "../../harness/api/target/targets.ts";
 import { readTarget } from "../../harness/target-file/target-file.ts";
 
 /** The build does not copy target files, so they are read from the sources. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { zooTargets } from "../../harness/api/targets.ts";
+import { zooTargets } from "../../harness/api/target/targets.ts";
 import type { TargetFile } from "../../harness/model/target/target.ts";
 import { readTarget } from "../../harness/target-file/target-file.ts";
 

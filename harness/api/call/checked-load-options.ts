@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { FAULT_IDS } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX, LOAD_MS_MAX, RATE_MAX } from "../../load/load-plan.ts";
-import { PACES } from "../../report/bench-report.ts";
+import { PACES } from "../../report/bench/bench-report.ts";
 import type { LoadChoices } from "../load/load-choices.ts";
 import type { LoadOptions } from "../public-types.ts";
 import { isText } from "./checked-arguments.ts";

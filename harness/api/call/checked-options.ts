@@ -2,10 +2,10 @@
 import { existsSync, statSync } from "node:fs";
 import { suggestion } from "../../core/nearest-name.ts";
 import { EXPECTED_SHARD, type Shard, shardIn, shardSchema, shardText } from "../../model/run/shard.ts";
-import { backendIn, type ChosenServer, expectedBackend } from "../backends.ts";
 import { IdemproofError } from "../idemproof-error.ts";
 import type { CheckOptions, ExploreOptions, FuzzOptions, MergeOptions, RunOptions } from "../public-types.ts";
-import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-size.ts";
+import { backendIn, type ChosenServer, expectedBackend } from "../run/backends.ts";
+import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run/run-size.ts";
 import { isText, kindOf, wrongValue } from "./checked-arguments.ts";
 import type { Choices, Job } from "./messages.ts";
 

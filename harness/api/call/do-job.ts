@@ -1,16 +1,16 @@
 /** Does the job of a call with the functions that the command line uses. It loads only the code of that job. */
 import { randomUUID } from "node:crypto";
 import { join, resolve } from "node:path";
-import type { Observer } from "../run-parts.ts";
-import { saveReports } from "../save-reports.ts";
-import type { WholeRun } from "../whole-run.ts";
+import { saveReports } from "../reports/save-reports.ts";
+import type { Observer } from "../run/run-parts.ts";
+import type { WholeRun } from "../run/whole-run.ts";
 import type { Choices, Job, JobReport } from "./messages.ts";
 import { returnedReport } from "./returned-report.ts";
 
 export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
   if (job.name === "check") return check(job.path, job.choices, observer);
   if (job.name === "merge") return merge(job.folders, job.choices, observer);
-  const { partsAt, partsOfObject } = await import("../target-parts.ts");
+  const { partsAt, partsOfObject } = await import("../target/target-parts.ts");
   const parts = typeof job.target === "string" ? await partsAt(job.target) : partsOfObject(job.target);
   const reportDir = job.choices.reportDir ?? newReportDir(parts[0].target.file.name);
   observer.signal.throwIfAborted();
@@ -22,14 +22,14 @@ export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
   }
   const choices = { ...job.choices, reportDir };
   if (job.name === "run") {
-    const { runTarget } = await import("../run-target.ts");
+    const { runTarget } = await import("../run/run-target.ts");
     return returned(await runTarget(parts, choices, observer));
   }
   if (job.name === "fuzz") {
     const { fuzzTarget } = await import("../fuzz/fuzz-target.ts");
     return returned(await fuzzTarget(parts, choices, observer));
   }
-  const { exploreTarget } = await import("../explore-target.ts");
+  const { exploreTarget } = await import("../explore/explore-target.ts");
   return returned(await exploreTarget(parts, choices, observer));
 }
 

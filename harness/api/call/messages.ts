@@ -2,7 +2,7 @@
 import type { IdemproofError } from "../idemproof-error.ts";
 import type { LoadChoices } from "../load/load-choices.ts";
 import type { LoadReport, Progress, Report } from "../public-types.ts";
-import type { RunChoices } from "../run-target.ts";
+import type { RunChoices } from "../run/run-target.ts";
 
 export type Choices = Partial<RunChoices>;
 

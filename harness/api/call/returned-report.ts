@@ -1,8 +1,8 @@
 /** The report that a call returns. No field of it says "pass" where the command line would exit with another code than 0. */
 import { worstOf } from "../../model/run/invariant.ts";
-import type { FinishedRun } from "../finished-run.ts";
 import type { Report } from "../public-types.ts";
-import type { WholeRun } from "../whole-run.ts";
+import type { FinishedRun } from "../run/finished-run.ts";
+import type { WholeRun } from "../run/whole-run.ts";
 
 type Part = Omit<FinishedRun, "judgement">;
 

@@ -5,17 +5,17 @@ import { Failure } from "../../core/fail.ts";
 import { type ShardStart, shardText } from "../../model/run/shard.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { reportOf } from "../../report/make-report.ts";
-import { type EngineChoices, engineOptionsOf } from "../engine-options.ts";
-import { type FinishedRun, finish, type PartObserver } from "../finished-run.ts";
-import { checkHosts } from "../hosts.ts";
-import { withoutGroups, withoutJourneys } from "../part-scenarios.ts";
-import { withRepeatCalls } from "../repeat-calls.ts";
-import { type Observer, runParts } from "../run-parts.ts";
-import { sizeOf } from "../run-size.ts";
+import { withRepeatCalls } from "../failures/repeat-calls.ts";
+import { type EngineChoices, engineOptionsOf } from "../run/engine-options.ts";
+import { type FinishedRun, finish, type PartObserver } from "../run/finished-run.ts";
+import { type Observer, runParts } from "../run/run-parts.ts";
+import { sizeOf } from "../run/run-size.ts";
+import type { WholeRun } from "../run/whole-run.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
 import { filesOf } from "../shards/shard-plan.ts";
-import type { TargetPart, TargetParts } from "../target-parts.ts";
-import type { WholeRun } from "../whole-run.ts";
+import { checkHosts } from "../target/hosts.ts";
+import { withoutGroups, withoutJourneys } from "../target/part-scenarios.ts";
+import type { TargetPart, TargetParts } from "../target/target-parts.ts";
 import { fuzzRun } from "./fuzz-run.ts";
 
 /** Each batch reads the effects of all earlier ones, so a search slows down. */

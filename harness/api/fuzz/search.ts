@@ -10,7 +10,7 @@ import { firstBatch, laneCountOf } from "../../plan/sequence-batch.ts";
 import { leftOutOf } from "../../plan/sequence-choices.ts";
 import { generateSequences } from "../../plan/sequence-generator.ts";
 import type { Progress } from "../../runner/progress.ts";
-import { SEED_MAX } from "../run-size.ts";
+import { SEED_MAX } from "../run/run-size.ts";
 import type { RunBatch } from "./batch-runner.ts";
 import { shrinkAndConfirm } from "./shrink.ts";
 

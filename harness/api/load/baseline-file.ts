@@ -3,11 +3,11 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { comparedLoad } from "../../load/baseline/compared-load.ts";
-import type { Baseline } from "../../report/load-baseline.ts";
-import { loadSchema } from "../../report/load-report.ts";
-import { decoded, REPORT_BYTES_MAX } from "../report-file.ts";
-import { writeReportFiles } from "../save-reports.ts";
-import { shownPath } from "../shown-path.ts";
+import type { Baseline } from "../../report/load/load-baseline.ts";
+import { loadSchema } from "../../report/load/load-report.ts";
+import { decoded, REPORT_BYTES_MAX } from "../reports/report-file.ts";
+import { writeReportFiles } from "../reports/save-reports.ts";
+import { shownPath } from "../reports/shown-path.ts";
 
 const COPY = "load-baseline.json";
 

@@ -6,9 +6,9 @@ import { changeLimitOf, isChangeLimit } from "../../load/baseline/change-limit.t
 import type { FaultId } from "../../load/fault-list.ts";
 import { LOAD_MS_MAX, type LoadPlan, type LoadStage, type Mix, type Shape, STAGES_MAX } from "../../load/load-plan.ts";
 import { loadThresholdOf } from "../../load/thresholds.ts";
-import type { Pace } from "../../report/bench-report.ts";
-import { type EnvironmentChoices, environmentArguments } from "../backends.ts";
-import { SEED_MAX } from "../run-size.ts";
+import type { Pace } from "../../report/bench/bench-report.ts";
+import { type EnvironmentChoices, environmentArguments } from "../run/backends.ts";
+import { SEED_MAX } from "../run/run-size.ts";
 import type { ShardChoices } from "../shards/begin-shard.ts";
 
 export interface LoadChoices extends EnvironmentChoices, ShardChoices {

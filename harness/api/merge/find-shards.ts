@@ -5,7 +5,7 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, type ShardMark, shardText } from "../../model/run/shard.ts";
 import { EARLIER_STARTS, readMark, SHARD_FILE } from "../../recording/shard-folder.ts";
-import { shownPath } from "../shown-path.ts";
+import { shownPath } from "../reports/shown-path.ts";
 
 /** One start of a shard. */
 export interface FoundShard {

@@ -9,7 +9,7 @@ import type { ShardStart } from "../../model/run/shard.ts";
 import type { Report } from "../../report/report.ts";
 import type { Progress } from "../../runner/progress.ts";
 import { judgedFile } from "../judged-file.ts";
-import { readReport } from "../report-file.ts";
+import { readReport } from "../reports/report-file.ts";
 import { type FoundShard, notAShard } from "./find-shards.ts";
 
 export interface JudgedStart {

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { combine } from "../../model/run/invariant.ts";
+import { shardNote } from "../../report/parts/shard-report.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
-import { shardNote } from "../../report/shard-report.ts";
 import { ownCommand } from "../own-command.ts";
-import { shownPath } from "../shown-path.ts";
-import { headerArguments } from "../target-source.ts";
+import { shownPath } from "../reports/shown-path.ts";
+import { headerArguments } from "../target/target-source.ts";
 import { type CountedScenario, idOf } from "./counted-starts.ts";
 import type { JudgedStart } from "./judged-start.ts";
 

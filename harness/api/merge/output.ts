@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { SHARD_FILE } from "../../recording/shard-folder.ts";
-import { shownPath } from "../shown-path.ts";
+import { shownPath } from "../reports/shown-path.ts";
 
 export interface MergeChoices {
   /** In addition to the files that the shards were given. */

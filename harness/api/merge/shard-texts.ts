@@ -1,7 +1,7 @@
 /** What a merged report says about its shards. */
 import { counted } from "../../core/counted.ts";
 import { shardText } from "../../model/run/shard.ts";
-import type { MergedShards } from "../../report/shard-report.ts";
+import type { MergedShards } from "../../report/parts/shard-report.ts";
 
 /** The indexes from 1 to `count` that no start has. */
 export function missingIndexes(count: number, found: readonly number[]): readonly number[] {

@@ -3,7 +3,7 @@ import { effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import { historyOf } from "../../recording/history-builder.ts";
-import { nextToMinimise } from "../../report/causes.ts";
+import { nextToMinimise } from "../../report/failures/causes.ts";
 import { firstRecipes } from "./first-recipes.ts";
 
 test.each([

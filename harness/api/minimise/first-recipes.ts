@@ -1,5 +1,5 @@
 /** The recipes with which the search for a failure begins. */
-import { isSuccess } from "../../judge/evidence/responses.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
@@ -8,7 +8,7 @@ import { copies } from "../../plan/attempts.ts";
 import { isDivisible, sliceOf } from "../../plan/recipe-slice.ts";
 import { isBefore, overlap } from "../../report/advice/attempts.ts";
 import { faultsAround } from "../../report/advice/faults.ts";
-import { keysAlike } from "../../report/keys-alike.ts";
+import { keysAlike } from "../../report/failures/keys-alike.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import { CONTEXT } from "./trials.ts";
 

@@ -16,7 +16,7 @@ import { comparedWith } from "../../report/known.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { reportSchema } from "../../report/report.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { run } from "../engine.ts";
+import { run } from "../run/engine.ts";
 import { loadScenarios } from "../scenarios.ts";
 
 interface Defects {

@@ -10,7 +10,7 @@ import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { hasTimedOut } from "../../report/advice/attempts.ts";
 import type { Finding } from "../../report/advice/finding.ts";
-import { nextToMinimise } from "../../report/causes.ts";
+import { nextToMinimise } from "../../report/failures/causes.ts";
 import type { Progress } from "../../runner/progress.ts";
 import type { Stages } from "../../runner/running-order.ts";
 import { firstRecipes } from "./first-recipes.ts";

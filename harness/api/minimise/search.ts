@@ -1,6 +1,6 @@
 /** Finds the smallest recipe that still fails, by leaving out one ingredient after another. */
 import { counted } from "../../core/counted.ts";
-import { isTurnedAway } from "../../judge/evidence/responses.ts";
+import { isTurnedAway } from "../../judge/evidence/responses/responses.ts";
 import {
   type BrokenInvariant,
   type Control,

@@ -6,7 +6,7 @@ import type { Shard, ShardMark, ShardStart } from "../../model/run/shard.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { markShard, unmarkShard } from "../../recording/shard-folder.ts";
 import { version } from "../package.ts";
-import { SEED_MAX } from "../run-size.ts";
+import { SEED_MAX } from "../run/run-size.ts";
 
 export interface ShardChoices {
   readonly shard?: Shard | undefined;

@@ -5,10 +5,10 @@ import type { ShardStart } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../../report/make-report.ts";
-import { isJourneyRun } from "../../report/report-parts.ts";
-import { isIdleShard } from "../../report/shard-report.ts";
-import { type FinishedRun, finish, type PartObserver } from "../finished-run.ts";
+import { isJourneyRun } from "../../report/parts/report-parts.ts";
+import { isIdleShard } from "../../report/parts/shard-report.ts";
 import { version } from "../package.ts";
+import { type FinishedRun, finish, type PartObserver } from "../run/finished-run.ts";
 
 interface Idle {
   readonly target: Target;

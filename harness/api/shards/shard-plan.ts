@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import { RUN_FILES } from "../../recording/report-directory.ts";
 import { knownFileSchema } from "../../report/known-file.ts";
-import { PART_NAMES } from "../../report/whole.ts";
-import type { TargetParts } from "../target-parts.ts";
+import { PART_NAMES } from "../../report/parts/whole.ts";
+import type { TargetParts } from "../target/target-parts.ts";
 
 const task = z.object({ scenario: z.string(), operation: z.string().optional() });
 

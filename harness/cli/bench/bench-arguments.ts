@@ -1,9 +1,9 @@
 /** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type EnvironmentChoices, environmentArguments } from "../../api/backends.ts";
-import { SEED_MAX } from "../../api/run-size.ts";
-import { PACES, type Pace } from "../../report/bench-report.ts";
-import type { Volume } from "../../report/storage-report.ts";
+import { type EnvironmentChoices, environmentArguments } from "../../api/run/backends.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import { PACES, type Pace } from "../../report/bench/bench-report.ts";
+import type { Volume } from "../../report/bench/storage-report.ts";
 import { collect, several } from "../../terminal/repeatable-options.ts";
 import { typedMs, upToMs } from "../options/duration.ts";
 import { addDatabaseOption } from "../options/environment-options.ts";

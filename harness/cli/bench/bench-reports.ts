@@ -1,13 +1,13 @@
 /** The reports of a bench: one is printed, and all are written beside the histories. */
 
-import { writeReportFiles } from "../../api/save-reports.ts";
-import { shownPath } from "../../api/shown-path.ts";
-import { type BenchReport, benchSchema } from "../../report/bench-report.ts";
-import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
-import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-plots.ts";
-import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
-import { benchPage } from "../../report/reporters/html/bench-page.tsx";
-import { storagePlot } from "../../report/reporters/storage-plot.ts";
+import { writeReportFiles } from "../../api/reports/save-reports.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
+import { type BenchReport, benchSchema } from "../../report/bench/bench-report.ts";
+import { benchMarkdown } from "../../report/reporters/bench/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "../../report/reporters/bench/bench-plots.ts";
+import { benchTerminal } from "../../report/reporters/bench/bench-terminal.ts";
+import { storagePlot } from "../../report/reporters/bench/storage-plot.ts";
+import { benchPage } from "../../report/reporters/html/bench/bench-page.tsx";
 import { hasColor } from "../../terminal/color.ts";
 import { withNotice } from "../output/notice.ts";
 

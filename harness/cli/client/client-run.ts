@@ -3,10 +3,10 @@
  */
 
 import { join, resolve } from "node:path";
-import { knownReports } from "../../api/known-reports.ts";
+import { knownReports } from "../../api/failures/known-reports.ts";
 import { version } from "../../api/package.ts";
-import { saveReports } from "../../api/save-reports.ts";
-import { saveThenShow } from "../../api/save-then-show.ts";
+import { saveReports } from "../../api/reports/save-reports.ts";
+import { saveThenShow } from "../../api/reports/save-then-show.ts";
 import { storedRun } from "../../api/stored-run.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { Command, InvalidArgumentError } from "commander";
-import { checkHosts } from "../../api/hosts.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { hostOf } from "../../core/host.ts";
 import { stutterRunner } from "../../runner/client/stutter-runner.ts";

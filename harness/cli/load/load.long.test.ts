@@ -8,7 +8,7 @@ import { load } from "../../api/index.ts";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { LIMITED_SERVER, writeLimitedTarget } from "../../dev/testing/limited-target.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { loadSchema } from "../../report/load-report.ts";
+import { loadSchema } from "../../report/load/load-report.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-load-"));

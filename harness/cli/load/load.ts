@@ -2,13 +2,13 @@
 import { Command, Option } from "commander";
 import { DEFAULTS, type LoadChoices } from "../../api/load/load-choices.ts";
 import { loadTarget } from "../../api/load/load-target.ts";
-import { SEED_MAX } from "../../api/run-size.ts";
-import { partsAt } from "../../api/target-parts.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import { partsAt } from "../../api/target/target-parts.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
-import { PACES } from "../../report/bench-report.ts";
-import { loadMarkdown } from "../../report/reporters/load-markdown.ts";
+import { PACES } from "../../report/bench/bench-report.ts";
+import { loadMarkdown } from "../../report/reporters/load/load-markdown.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { progressOn } from "../../terminal/progress.ts";
 import { collect, several } from "../../terminal/repeatable-options.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { loadSchema } from "../../report/load-report.ts";
+import { loadSchema } from "../../report/load/load-report.ts";
 
 const SERVER = join(import.meta.dirname, "..", "..", "dev", "testing", "mixed-server.js");
 const directory = await mkdtemp(join(tmpdir(), "idemproof-traffic-"));

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { writeCreditTarget } from "../../dev/testing/credit-target.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { loadSchema } from "../../report/load-report.ts";
+import { loadSchema } from "../../report/load/load-report.ts";
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-watching-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));

@@ -1,7 +1,7 @@
 /** The targets of a matrix. All are read before the first run, so that a mistake in the last file costs no time. */
-import { chosenTarget } from "../../api/chosen-target.ts";
-import { checkHosts } from "../../api/hosts.ts";
-import { laterPartsOf } from "../../api/target-parts.ts";
+import { chosenTarget } from "../../api/target/chosen-target.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
+import { laterPartsOf } from "../../api/target/target-parts.ts";
 import type { NamedTarget } from "../named-run.ts";
 
 /** The files in the folder of a matrix. */

@@ -1,7 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { shippedTargets } from "../../api/targets.ts";
+import { shippedTargets } from "../../api/target/targets.ts";
 import { PROJECT } from "../../dev/testing/command.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 

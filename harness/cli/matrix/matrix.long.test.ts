@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import type { Matrix } from "../../report/matrix.ts";
+import type { Matrix } from "../../report/matrix/matrix.ts";
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-matrix-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));

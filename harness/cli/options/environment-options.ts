@@ -1,7 +1,7 @@
 /** Where a run gets PostgreSQL and Toxiproxy, and whether it starts without a sandbox. */
 
 import { type Command, InvalidArgumentError } from "commander";
-import { backendIn, type ChosenServer, expectedBackend } from "../../api/backends.ts";
+import { backendIn, type ChosenServer, expectedBackend } from "../../api/run/backends.ts";
 import type { Backend } from "../../environment/backend.ts";
 
 export function addEnvironmentOptions(command: Command): Command {

@@ -1,7 +1,7 @@
 /** Options that several commands share, and the functions that read their values. */
 
 import { type Command, InvalidArgumentError } from "commander";
-import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run-size.ts";
+import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run/run-size.ts";
 
 /** `quickScenarios` says which scenarios a quick run includes. */
 export function addSizeOptions(

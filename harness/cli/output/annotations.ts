@@ -1,9 +1,9 @@
 /** On GitHub, each cause of a failure becomes an annotation, which pull requests show. */
 
-import { failingCauses } from "../../api/failing-causes.ts";
+import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { sourceText } from "../../core/source-line.ts";
 import type { Report } from "../../report/report.ts";
-import { sourceOf } from "../../report/reporters/failure-source.ts";
+import { sourceOf } from "../../report/reporters/failures/failure-source.ts";
 import { printable } from "../../report/reporters/printable.ts";
 
 /** GitHub shows no more of one kind in a step. */

@@ -1,10 +1,10 @@
 /** Prints the report of a load. */
 import { join } from "node:path";
 import { loadJson } from "../../api/load/load-files.ts";
-import { shownPath } from "../../api/shown-path.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
 import { escaped } from "../../core/escaped.ts";
-import type { LoadReport } from "../../report/load-report.ts";
-import { loadTerminal } from "../../report/reporters/load-terminal.ts";
+import type { LoadReport } from "../../report/load/load-report.ts";
+import { loadTerminal } from "../../report/reporters/load/load-terminal.ts";
 import { hasColor } from "../../terminal/color.ts";
 import { withNotice } from "./notice.ts";
 

@@ -1,17 +1,17 @@
 /** The reports of a run: one is printed, and all are written beside the history. For a client, `judgement` is null. */
 
 import { join } from "node:path";
-import { PAGE, saveReports } from "../../api/save-reports.ts";
-import { shownPath } from "../../api/shown-path.ts";
+import { PAGE, saveReports } from "../../api/reports/save-reports.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
 import { exitCodes } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { storiesOf } from "../../report/make-story.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
+import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
-import { markdownReport } from "../../report/reporters/markdown.ts";
-import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal.ts";
-import { briefReport } from "../../report/reporters/terminal-brief.ts";
-import { idleShardLine, isIdleShard } from "../../report/shard-report.ts";
+import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal/terminal.ts";
+import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 import { hasColor } from "../../terminal/color.ts";
 import { isVerbose } from "../../terminal/verbose.ts";
 import { annotationsOf } from "./annotations.ts";

@@ -1,18 +1,18 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { returnedReport } from "../../api/call/returned-report.ts";
-import type { FinishedRun } from "../../api/finished-run.ts";
+import type { FinishedRun } from "../../api/run/finished-run.ts";
+import { type WholeRun, wholeOf } from "../../api/run/whole-run.ts";
 import { storedRun } from "../../api/stored-run.ts";
-import { type WholeRun, wholeOf } from "../../api/whole-run.ts";
 import { Failure } from "../../core/fail.ts";
 import { FIXTURES } from "../../dev/testing/released-files.ts";
 import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import { comparedWith } from "../../report/known.ts";
 import type { Report } from "../../report/report.ts";
+import { resultOf } from "../../report/reporters/failures/known-text.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 import { junitReport } from "../../report/reporters/junit.ts";
-import { resultOf } from "../../report/reporters/known-text.ts";
-import { markdownReport } from "../../report/reporters/markdown.ts";
+import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
 import { exitCodeOfWhole, verdictText } from "./verdict.ts";
 
 async function stored(name: string): Promise<FinishedRun> {

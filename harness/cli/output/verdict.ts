@@ -1,11 +1,11 @@
 /** The end of a command that judges the parts of a target: one exit code, and one report whose last line has it. */
 import { join } from "node:path";
-import { PAGE } from "../../api/save-reports.ts";
-import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/whole-run.ts";
+import { PAGE } from "../../api/reports/save-reports.ts";
+import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/run/whole-run.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
-import { exploredReport } from "../../report/reporters/explored.ts";
-import { markdownReport } from "../../report/reporters/markdown.ts";
-import { isIdleShard } from "../../report/shard-report.ts";
+import { isIdleShard } from "../../report/parts/shard-report.ts";
+import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { exploredReport } from "../../report/reporters/terminal/explored.ts";
 import { expectSignal } from "../../terminal/interruption.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { openPage } from "./open-page.ts";

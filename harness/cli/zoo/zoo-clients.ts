@@ -5,7 +5,7 @@ import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { CLIENT_INVARIANT_IDS } from "../../model/client/client.ts";
-import { differenceOf } from "../../report/kill-matrix.ts";
+import { differenceOf } from "../../report/matrix/kill-matrix.ts";
 import { failingRunner } from "../../runner/client/failing-runner.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { URL_VARIABLE } from "../client/client-options.ts";

@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import type { LoadChoices } from "../../api/load/load-choices.ts";
 import { loadTarget } from "../../api/load/load-target.ts";
-import { shownPath } from "../../api/shown-path.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
 import { storedRun } from "../../api/stored-run.ts";
-import type { ZooLoad, ZooTarget } from "../../api/targets.ts";
-import type { ZooResult } from "../../report/kill-matrix.ts";
+import type { ZooLoad, ZooTarget } from "../../api/target/targets.ts";
+import type { ZooResult } from "../../report/matrix/kill-matrix.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { progressOn } from "../../terminal/progress.ts";
 

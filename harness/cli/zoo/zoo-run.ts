@@ -1,13 +1,13 @@
 /** One run of one target of the zoo, and what it violated. */
 
-import type { EnvironmentChoices } from "../../api/backends.ts";
-import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
-import { shownPath } from "../../api/shown-path.ts";
-import type { ZooTarget } from "../../api/targets.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
+import type { EnvironmentChoices } from "../../api/run/backends.ts";
+import { type SizeOptions, sizeOf } from "../../api/run/run-size.ts";
+import type { ZooTarget } from "../../api/target/targets.ts";
 import { Failure } from "../../core/fail.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import type { NotRun, ZooResult } from "../../report/kill-matrix.ts";
 import { reportOf } from "../../report/make-report.ts";
+import type { NotRun, ZooResult } from "../../report/matrix/kill-matrix.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { namedFuzz, namedRun } from "../named-run.ts";
 import { writeReports } from "../output/run-reports.ts";

@@ -5,8 +5,8 @@
 import { randomInt } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { SEED_MAX } from "../../api/run-size.ts";
-import type { ZooTarget } from "../../api/targets.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import type { ZooTarget } from "../../api/target/targets.ts";
 import { exitCodes } from "../../core/exit.ts";
 import {
   type CatchCount,
@@ -17,8 +17,8 @@ import {
   type SeededResult,
   type TargetCount,
   targetCount,
-} from "../../report/catch-count.ts";
-import { differenceOf, type NotRun, wrongRepairOf } from "../../report/kill-matrix.ts";
+} from "../../report/matrix/catch-count.ts";
+import { differenceOf, type NotRun, wrongRepairOf } from "../../report/matrix/kill-matrix.ts";
 import { asNotRun, judged, notRunRow, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 
 interface SeedsOptions extends ZooRunOptions {

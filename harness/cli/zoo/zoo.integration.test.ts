@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { zooTargets } from "../../api/targets.ts";
+import { zooTargets } from "../../api/target/targets.ts";
 import { idemproof } from "../../dev/testing/command.ts";
 
 const zoo = await zooTargets();

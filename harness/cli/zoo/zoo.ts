@@ -1,17 +1,17 @@
 /** `idemproof zoo`: proves that Idemproof finds defects. Every broken target must fail, and the reference must pass. */
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
-import type { EnvironmentChoices } from "../../api/backends.ts";
 import { packageRoot } from "../../api/package.ts";
-import type { SizeOptions } from "../../api/run-size.ts";
+import type { EnvironmentChoices } from "../../api/run/backends.ts";
+import type { SizeOptions } from "../../api/run/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
-import { type ZooTarget, zooTargets } from "../../api/targets.ts";
+import { type ZooTarget, zooTargets } from "../../api/target/targets.ts";
 import { exitCodes } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestions } from "../../core/nearest-name.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
-import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../../report/kill-matrix.ts";
+import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../../report/matrix/kill-matrix.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { several } from "../../terminal/repeatable-options.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";

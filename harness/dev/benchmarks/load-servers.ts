@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
-import { startReplicas } from "../../environment/replicas.ts";
+import { startReplicas } from "../../environment/replicas/replicas.ts";
 import type { Target } from "../../model/target/target.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { parseTarget, readTarget } from "../../target-file/target-file.ts";

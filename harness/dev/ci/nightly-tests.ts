@@ -32,7 +32,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
     "harness/cli/sqlite.integration",
   ],
   [
-    "harness/api/failure-watch.integration",
+    "harness/api/run/failure-watch.integration",
     "harness/runner/tables/watch-tables.integration",
     "harness/dev/shapes/late-commit.integration",
     "harness/dev/shapes/service/service.integration",
@@ -66,12 +66,12 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["keys in memory are tested with a restart", "also behind a rate limit", "that equal plays write differently"],
   ],
   "harness/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
-  "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
+  "harness/api/run/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
   "harness/api/load/deadline.integration": [
     ["waits in a queue without limit", "keeps the duplicates of such a service", "a slow query left unjudged"],
   ],
-  "harness/api/repeats.integration": [
+  "harness/api/run/repeats.integration": [
     ["a scenario without responses is repeated", "a violation in a repeat", "a run that has failed is not repeated"],
   ],
   "harness/cli/action.integration": [['repository "ann/tool"', 'repository ""']],

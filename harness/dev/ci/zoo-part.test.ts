@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { zooTargets } from "../../api/targets.ts";
+import { zooTargets } from "../../api/target/targets.ts";
 import { zooClients } from "../../cli/zoo/zoo-clients.ts";
 import { partOf, STABLE_CLIENTS, STABLE_TARGETS } from "./zoo-part.ts";
 

@@ -1,6 +1,6 @@
 /** Decides which members of the zoo CI runs a second time: only those whose run was inconclusive. */
 import type { ClientRow } from "../../cli/zoo/zoo-clients.ts";
-import type { KillMatrix } from "../../report/kill-matrix.ts";
+import type { KillMatrix } from "../../report/matrix/kill-matrix.ts";
 
 /** What `zoo --json` prints, without and with `--clients`. */
 export type ZooOutput = KillMatrix | { readonly clients: readonly ClientRow[] };

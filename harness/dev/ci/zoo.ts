@@ -1,7 +1,7 @@
 /** The zoo steps of `.ci/run`: `idemproof zoo --quick` with the targets, or with `--clients`. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { zooTargets } from "../../api/targets.ts";
+import { zooTargets } from "../../api/target/targets.ts";
 import { zooClients } from "../../cli/zoo/zoo-clients.ts";
 import { CI_SEED } from "./part.ts";
 import { recordResult } from "./results.ts";

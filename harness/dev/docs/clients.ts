@@ -5,7 +5,7 @@ import { clientInvariants } from "../../judge/client/invariants/list.ts";
 import { clientSchema } from "../../model/client/client.ts";
 import { RESPONSE_FAULTS } from "../../model/client/response-fault.ts";
 import { clientScenarios } from "../../runner/client/scenarios.ts";
-import { formOf } from "../../target-file/form.ts";
+import { formOf } from "../../target-file/schema/form.ts";
 import { KeyTables } from "./key-tables.ts";
 import { code, table, text } from "./markdown.ts";
 

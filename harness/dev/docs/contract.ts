@@ -2,7 +2,7 @@
 import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
 import { contracts } from "../../contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";
-import { type Form, formOf } from "../../target-file/form.ts";
+import { type Form, formOf } from "../../target-file/schema/form.ts";
 import { allowedBy, code, table, text } from "./markdown.ts";
 
 const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a

@@ -1,8 +1,8 @@
-/** Adds the keys with a path, such as `tables.count`, to the schema of a target file. See `target-file/dotted-keys.ts`. */
+/** Adds the keys with a path, such as `tables.count`, to the schema of a target file. See `target-file/schema/dotted-keys.ts`. */
 import { grouped } from "../../core/grouped.ts";
-import { DOTTED_ROOTS } from "../../target-file/dotted-keys.ts";
 import type { Json } from "../../target-file/file-value.ts";
-import type { Form } from "../../target-file/form.ts";
+import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
+import type { Form } from "../../target-file/schema/form.ts";
 
 interface Place {
   /** Matches its dotted key. */

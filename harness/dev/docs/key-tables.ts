@@ -1,5 +1,5 @@
 /** The tables of keys on one page. A map whose keys an earlier table has explained only refers to it. */
-import { type Form, isList } from "../../target-file/form.ts";
+import { type Form, isList } from "../../target-file/schema/form.ts";
 import { allowedBy, code, table, text } from "./markdown.ts";
 
 /** An error message spells out each kind of value. A page that names it in dozens of rows needs only its name. */

@@ -1,6 +1,6 @@
 /** The pieces of Markdown that the reference pages are made of. Text is escaped, so that it shows as it was written. */
-import type { Form } from "../../target-file/form.ts";
-import { orWords } from "../../target-file/form-words.ts";
+import type { Form } from "../../target-file/schema/form.ts";
+import { orWords } from "../../target-file/schema/form-words.ts";
 
 /** Text between backticks is code, and so are URLs and placeholders such as `${port}`. */
 export function text(plain: string): string {

@@ -30,7 +30,11 @@ export async function referencePages(): Promise<readonly Page[]> {
     ),
     page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
     page("docs/reference/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
-    page("docs/reference/tolerances.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses.ts`, tolerancesPage()),
+    page(
+      "docs/reference/tolerances.md",
+      `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`,
+      tolerancesPage(),
+    ),
   ];
 }
 

@@ -5,10 +5,10 @@ import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import { packageRoot } from "../../api/package.ts";
 import { clientSchema } from "../../model/client/client.ts";
-import { benchSchema } from "../../report/bench-report.ts";
-import { loadSchema } from "../../report/load-report.ts";
+import { benchSchema } from "../../report/bench/bench-report.ts";
+import { loadSchema } from "../../report/load/load-report.ts";
 import { reportSchema } from "../../report/report.ts";
-import { targetFileSchema } from "../../target-file/target-file-schema.ts";
+import { targetFileSchema } from "../../target-file/schema/target-file-schema.ts";
 import { withDottedKeysInSchema } from "./dotted-schema.ts";
 import { asTyped } from "./typed-schema.ts";
 

@@ -1,6 +1,6 @@
 /** The reference of the target file, made from its schema. */
-import { type Form, formOf } from "../../target-file/form.ts";
-import { targetFileSchema } from "../../target-file/target-file-schema.ts";
+import { type Form, formOf } from "../../target-file/schema/form.ts";
+import { targetFileSchema } from "../../target-file/schema/target-file-schema.ts";
 import { KeyTables } from "./key-tables.ts";
 import { code, sentence } from "./markdown.ts";
 

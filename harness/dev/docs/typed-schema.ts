@@ -1,11 +1,11 @@
 /**
  * Widens the JSON Schema of a file to the forms that its reader accepts, so that an editor marks no correct file. It
- * mirrors `target-file/as-meant.ts` and the steps before it. `schemas.test.ts` compares the two.
+ * mirrors `target-file/schema/as-meant.ts` and the steps before it. `schemas.test.ts` compares the two.
  */
 import { DURATION_UNITS } from "../../core/duration.ts";
-import { isDurationKey } from "../../target-file/durations.ts";
 import type { Json } from "../../target-file/file-value.ts";
-import { type Form, isList } from "../../target-file/form.ts";
+import { isDurationKey } from "../../target-file/schema/durations.ts";
+import { type Form, isList } from "../../target-file/schema/form.ts";
 
 const TIME = String.raw`(\d*\.\d+|\d+)\s*(${anyCase(DURATION_UNITS)})`;
 const AND = anyCase("and");

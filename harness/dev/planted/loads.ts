@@ -10,7 +10,7 @@ import { Conservation } from "../../load/watching/conservation.ts";
 import { placeFindings } from "../../load/watching/place-findings.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { readHistory } from "../../recording/read-history.ts";
-import { loadSchema } from "../../report/load-report.ts";
+import { loadSchema } from "../../report/load/load-report.ts";
 import { plantedBy } from "./histories.ts";
 import type { Planted } from "./planted.ts";
 

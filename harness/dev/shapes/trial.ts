@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { parse, stringify } from "yaml";
-import { failingCauses } from "../../api/failing-causes.ts";
+import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Report } from "../../report/report.ts";
 import { type Answers, answersTo, questionsOf, withAnswers } from "./answers.ts";

@@ -7,16 +7,16 @@ import { strict } from "../../contracts/strict.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
-import { clientGuide } from "../../report/client-guide.ts";
+import { clientGuide } from "../../report/client/client-guide.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
 import { reportOf } from "../../report/make-report.ts";
-import { storiesOf } from "../../report/make-story.ts";
-import { columnOf } from "../../report/matrix-column.ts";
+import { columnOf } from "../../report/matrix/matrix-column.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 import { junitReport } from "../../report/reporters/junit.ts";
-import { markdownReport } from "../../report/reporters/markdown.ts";
-import { terminalReport } from "../../report/reporters/terminal.ts";
-import { briefReport } from "../../report/reporters/terminal-brief.ts";
+import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { terminalReport } from "../../report/reporters/terminal/terminal.ts";
+import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 
 const LABELS = {
   twice: "duplicate effects",

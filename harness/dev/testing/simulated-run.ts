@@ -4,7 +4,7 @@
  */
 
 import { randomOf } from "../../core/random.ts";
-import { LockWaits } from "../../environment/lock-waits.ts";
+import { LockWaits } from "../../environment/databases/lock-waits.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Scenario } from "../../model/run/scenario.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readReport } from "../../api/report-file.ts";
+import { readReport } from "../../api/reports/report-file.ts";
 import { PROJECT, runProcess } from "../testing/command.ts";
 import { FIXTURES } from "../testing/released-files.ts";
 import { temporaryFiles } from "../testing/temporary-files.ts";

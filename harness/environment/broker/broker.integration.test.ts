@@ -8,7 +8,7 @@ import { outcomeOf } from "../../burst/send-once.ts";
 import { idemproof } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { accepts } from "../port.ts";
+import { accepts } from "../network/port.ts";
 import { Reaper } from "../process/reaper.ts";
 import { Broker } from "./broker.ts";
 import type { SeenDelivery } from "./published-message.ts";

@@ -1,5 +1,5 @@
 /** Why `docker compose config` failed, and what to do. */
-import { fixLine } from "../likely-fix.ts";
+import { fixLine } from "../start/likely-fix.ts";
 import { unsetFix } from "./unset-variables.ts";
 
 /** Compose goes on to quote the line, which may hold a secret. */

@@ -5,8 +5,8 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { unlessAborted } from "../abort.ts";
+import { type Engine, engine, testcontainers } from "../containers/testcontainers.ts";
 import { lastLines, ownEnvironment, type Reaper } from "../process/reaper.ts";
-import { type Engine, engine, testcontainers } from "../testcontainers.ts";
 
 export interface Docker {
   readonly engine: Engine;

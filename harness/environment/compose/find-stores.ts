@@ -1,8 +1,8 @@
 /** Finds the stores among the services of a project, and gives them their names in a target file. */
 import { Failure } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
+import type { ImageConfig } from "../containers/testcontainers.ts";
 import type { StartedStore } from "../store.ts";
-import type { ImageConfig } from "../testcontainers.ts";
 import type { ComposeStore, StoreService } from "./compose-store.ts";
 import { hostNamesOf, isAwaited, type Project, type Service, variablesOf } from "./project.ts";
 import { rabbitmqService } from "./rabbitmq-service.ts";

@@ -3,8 +3,8 @@
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { LABEL } from "../container.ts";
-import type { ImageConfig } from "../testcontainers.ts";
+import { LABEL } from "../containers/container.ts";
+import type { ImageConfig } from "../containers/testcontainers.ts";
 import { type DockerContext, runCommand } from "./docker.ts";
 import { asFiles, composeText, type Project, type Service } from "./project.ts";
 

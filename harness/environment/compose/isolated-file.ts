@@ -5,8 +5,8 @@
 import { hash } from "node:crypto";
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { LABEL } from "../container.ts";
-import { skewedClock } from "../skewed-clock.ts";
+import { LABEL } from "../containers/container.ts";
+import { skewedClock } from "../replicas/skewed-clock.ts";
 import type { DockerContext } from "./docker.ts";
 import type { PlannedMount } from "./mounts.ts";
 import type { Plan } from "./plan.ts";

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { unlessAborted } from "../abort.ts";
-import { exitInWords } from "../exit-in-words.ts";
+import { exitInWords } from "../process/exit-in-words.ts";
 import { type KeptProcess, lastLines } from "../process/reaper.ts";
 import type { DockerContext } from "./docker.ts";
 import { isAwaited, type Project, portsOf, type Service } from "./project.ts";

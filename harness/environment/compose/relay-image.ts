@@ -4,8 +4,8 @@
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { LABEL } from "../container.ts";
-import { outputOf } from "../program.ts";
+import { LABEL } from "../containers/container.ts";
+import { outputOf } from "../machine/program.ts";
 import { type DockerContext, runCommand } from "./docker.ts";
 import { hasImage } from "./images.ts";
 import type { Service } from "./project.ts";

@@ -6,7 +6,7 @@ import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import { passwordIn } from "../../model/target/secrets.ts";
 import { unlessAborted } from "../abort.ts";
-import { LABEL } from "../container.ts";
+import { LABEL } from "../containers/container.ts";
 import type { EnvironmentOptions } from "../environment-options.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { type Docker, findDocker } from "./docker.ts";

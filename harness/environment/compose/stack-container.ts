@@ -6,9 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
+import type { ContainerFacts, EngineContainer } from "../containers/testcontainers.ts";
 import { ProcessLog } from "../process/process-log.ts";
 import type { Exit, KeptProcess } from "../process/reaper.ts";
-import type { ContainerFacts, EngineContainer } from "../testcontainers.ts";
 import type { DockerContext } from "./docker.ts";
 
 /** Limit for the last lines of a container to reach its log. */

@@ -10,7 +10,7 @@ import { STORES } from "../../stores/list.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import { ask } from "../../stores/redis/faults.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { LABEL } from "../container.ts";
+import { LABEL } from "../containers/container.ts";
 import { Environment } from "../environment.ts";
 
 const NODE = process.env["NODE_IMAGE"] ?? "node:22-alpine";

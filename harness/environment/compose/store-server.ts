@@ -1,10 +1,10 @@
 /** Starts a store of the stack, and makes it reachable on a loopback port of this machine. */
 import { Failure, messageOf } from "../../core/fail.ts";
-import { freePort } from "../port.ts";
+import { freePort } from "../network/port.ts";
 import type { KeptProcess } from "../process/reaper.ts";
 import { restartable } from "../restartable.ts";
 import type { RunningServer } from "../server.ts";
-import { untilReady } from "../start-on-free-port.ts";
+import { untilReady } from "../start/start-on-free-port.ts";
 import { type Login, loginIn } from "./compose-store.ts";
 import type { DockerContext } from "./docker.ts";
 import type { FoundStore } from "./find-stores.ts";

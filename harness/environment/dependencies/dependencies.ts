@@ -9,7 +9,7 @@ import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { type Api, processorServer } from "../processor/processor-server.ts";
 import type { ServerOptions } from "../server-options.ts";
-import type { Names } from "../target-command.ts";
+import type { Names } from "../start/target-command.ts";
 import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
 import type { CallPlans } from "./call-plans.ts";

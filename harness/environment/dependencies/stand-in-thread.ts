@@ -7,7 +7,7 @@ import { messageOf } from "../../core/fail.ts";
 import type { CallPosition } from "../../model/run/outbound.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { ServerOptions } from "../server-options.ts";
-import type { Names } from "../target-command.ts";
+import type { Names } from "../start/target-command.ts";
 import type { CallCut, CutCaller } from "./call-cuts.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";

@@ -1,7 +1,7 @@
 /** The thread that serves the stand-ins of a load. `stand-in-thread.ts` starts it. */
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { CallPosition } from "../../model/run/outbound.ts";
-import { besideNamesOf } from "../worker.ts";
+import { besideNamesOf } from "../replicas/worker.ts";
 import { CallCuts } from "./call-cuts.ts";
 import { CallFaults } from "./call-faults.ts";
 import { Dependencies } from "./dependencies.ts";

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chmod, readdir, rm, stat, utimes } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { cache, placeInCache } from "../cache.ts";
+import { tar } from "../databases/snapshots.ts";
+import { cache, placeInCache } from "../machine/cache.ts";
 import { ownEnvironment, type Reaper } from "../process/reaper.ts";
-import { tar } from "../snapshots.ts";
 
 /** For each target. Enough to switch between a few branches. */
 const ARCHIVES_MAX = 4;

@@ -3,8 +3,8 @@ import { lstatSync, readdirSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
+import { tar } from "../databases/snapshots.ts";
 import type { Reaper } from "../process/reaper.ts";
-import { tar } from "../snapshots.ts";
 
 /** By path below the base of a copy: a text that changes with the file. */
 type Stamps = Map<string, string>;

@@ -1,6 +1,6 @@
 /** A migration may store an address or a path of its own environment. Every clone would then use that environment. */
 import { createReadStream } from "node:fs";
-import type { Names } from "../target-command.ts";
+import type { Names } from "../start/target-command.ts";
 
 /** Longer than any address or path, so that one which spans two chunks is found. */
 const OVERLAP_CHARACTERS = 4096;

@@ -1,7 +1,7 @@
 /** What Idemproof and its reaper send each other. */
 import type { TokenNews } from "../../model/target/tokens.ts";
-import type { CleanupCommand } from "../cleanup-command.ts";
 import type { Block, Policy } from "../sandbox/policy.ts";
+import type { CleanupCommand } from "./cleanup-command.ts";
 
 /** The user that a process runs as, or that a directory belongs to. */
 export interface Owner {

@@ -10,8 +10,8 @@ import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
-import { type CleanupCommand, cleanUp } from "../cleanup-command.ts";
 import type { Block } from "../sandbox/policy.ts";
+import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { endLeftovers } from "./leftover-processes.ts";
 import type { Exit, FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
 

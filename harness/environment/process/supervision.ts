@@ -3,7 +3,7 @@
  * connection to the database breaks. A replica that ends without a fault stays away, and the run ends.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Replica } from "../replica.ts";
+import type { Replica } from "../replicas/replica.ts";
 
 export interface Watch {
   /** A fault is at work, or was a moment ago. */

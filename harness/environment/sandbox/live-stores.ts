@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { accepts } from "../port.ts";
+import { accepts } from "../network/port.ts";
 import { isDatabaseFile } from "./database-file.ts";
 import { foldersAround, isWithin, withoutLinks } from "./paths.ts";
 import { isLoopback } from "./policy.ts";

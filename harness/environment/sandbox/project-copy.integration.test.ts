@@ -8,8 +8,8 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { pathOf } from "../../stores/sqlite/access.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { Environment } from "../environment.ts";
-import { Preparation } from "../preparation.ts";
 import { probeDirectory } from "../running-target.ts";
+import { Preparation } from "../start/preparation.ts";
 import { extentOf } from "./copy-extent.ts";
 import { planOf } from "./copy-plan.ts";
 

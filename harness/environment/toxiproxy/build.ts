@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessAborted } from "../abort.ts";
-import { giveLowestPriority } from "../lowest-priority.ts";
+import { giveLowestPriority } from "../process/lowest-priority.ts";
 import { lastLines } from "../process/reaper.ts";
 import type { StartContext } from "./launch.ts";
 import { TOXIPROXY_VERSION } from "./server.ts";

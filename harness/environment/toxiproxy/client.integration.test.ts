@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RawServer } from "../../dev/testing/raw-server.ts";
 import type { Toxic } from "../../model/run/toxic.ts";
-import { accepts, freePort } from "../port.ts";
+import { accepts, freePort } from "../network/port.ts";
 import { Reaper } from "../process/reaper.ts";
 import { type Link, linksOf, type Toxiproxy, versionAt } from "./client.ts";
 import { startToxiproxy } from "./toxiproxy.ts";

@@ -9,7 +9,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { dockerRun } from "../docker-run.ts";
+import { dockerRun } from "../containers/docker-run.ts";
 import { launch, type StartContext } from "./launch.ts";
 import { checkProgram } from "./program.ts";
 import { TOXIPROXY_VERSION, type ToxiproxyServer } from "./server.ts";

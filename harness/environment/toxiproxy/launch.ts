@@ -1,9 +1,9 @@
 /** Starts a Toxiproxy server on loopback and waits until it responds. */
 import { join } from "node:path";
-import { endInWords } from "../exit-in-words.ts";
-import { isPortTaken } from "../port.ts";
+import { isPortTaken } from "../network/port.ts";
+import { endInWords } from "../process/exit-in-words.ts";
 import { type KeptProcess, lastLines, type Reaper } from "../process/reaper.ts";
-import { startOnFreePort } from "../start-on-free-port.ts";
+import { startOnFreePort } from "../start/start-on-free-port.ts";
 import { OldServer, versionAt } from "./client.ts";
 import type { ToxiproxyServer } from "./server.ts";
 

@@ -1,5 +1,5 @@
 /** A running Toxiproxy server, wherever it comes from. */
-import { placeInCache } from "../cache.ts";
+import { placeInCache } from "../machine/cache.ts";
 
 export interface ToxiproxyServer {
   /** The URL of its API, without a slash at the end. */

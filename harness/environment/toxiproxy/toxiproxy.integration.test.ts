@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { accepts, freePort } from "../port.ts";
+import { accepts, freePort } from "../network/port.ts";
 import { ownEnvironment, Reaper } from "../process/reaper.ts";
 import type { Toxiproxy } from "./client.ts";
 import { RELEASES, type Releases } from "./download.ts";

@@ -2,7 +2,7 @@
 import { mkdir } from "node:fs/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { hostOf } from "../../core/host.ts";
-import { cache } from "../cache.ts";
+import { cache } from "../machine/cache.ts";
 import { ownEnvironment, type Reaper } from "../process/reaper.ts";
 import type { ServerOptions } from "../server.ts";
 import { build } from "./build.ts";

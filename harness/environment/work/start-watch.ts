@@ -2,10 +2,10 @@
 import { setMaxListeners } from "node:events";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { exitInWords } from "../exit-in-words.ts";
-import { endOfLog, fixLine, likelyFix } from "../likely-fix.ts";
+import { exitInWords } from "../process/exit-in-words.ts";
 import { type Exit, type KeptProcess, lastLines } from "../process/reaper.ts";
 import type { SupervisedProcess } from "../process/supervised-process.ts";
+import { endOfLog, fixLine, likelyFix } from "../start/likely-fix.ts";
 
 /** The shell has not found the program, or may not run it. */
 const CANNOT_RUN = [126, 127];

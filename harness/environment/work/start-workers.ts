@@ -1,14 +1,14 @@
 /** Starts the processes beside the replicas. Each has addresses of its own, so every statement and call shows its process. */
 
 import { join } from "node:path";
-import { withConfigFiles } from "../config-files.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { SupervisedProcess } from "../process/supervised-process.ts";
-import type { ReplicaOptions } from "../replica.ts";
+import type { ReplicaOptions } from "../replicas/replica.ts";
+import type { RoutedWorker, Worker, WorkerName } from "../replicas/worker.ts";
 import type { Servers } from "../servers.ts";
-import { proxiedRoute } from "../store-proxies.ts";
-import { targetCommand } from "../target-command.ts";
-import type { RoutedWorker, Worker, WorkerName } from "../worker.ts";
+import { withConfigFiles } from "../start/config-files.ts";
+import { targetCommand } from "../start/target-command.ts";
+import { proxiedRoute } from "../statements/store-proxies.ts";
 import type { StartWatch } from "./start-watch.ts";
 
 export function routedWorkers(

@@ -5,8 +5,8 @@ import type { WorkerControls } from "../../model/run/controls.ts";
 import { quietMsOf, type Work, type WorkStep } from "../../model/run/work.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Injection } from "../failpoints.ts";
+import type { Worker } from "../replicas/worker.ts";
 import { untilQuiet } from "../until-quiet.ts";
-import type { Worker } from "../worker.ts";
 import type { NamedStep, WorkPattern } from "./work-pattern.ts";
 import { type WatchedProcess, WorkWatch } from "./work-watch.ts";
 

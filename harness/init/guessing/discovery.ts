@@ -1,7 +1,7 @@
 /** Finds the operations of a service if the user names none: in the document that it serves, in a file, or in its code. */
 
 import { join, resolve } from "node:path";
-import { checkHosts } from "../../api/hosts.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
 import { isCredentialHeader, USUAL_PLACE } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

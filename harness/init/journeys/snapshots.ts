@@ -1,7 +1,8 @@
 /** Repeats each writing request of the journeys once, and saves what that does. */
-import { withRouteChoice } from "../../api/route-selection.ts";
-import { routeGroupsOf, saveSnapshots } from "../../api/save-snapshots.ts";
+
+import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
+import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { Failure } from "../../core/fail.ts";
 import { routeQuestions } from "../../judge/trials/restored/route-notes.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
@@ -9,7 +10,7 @@ import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { ScenarioWatch } from "../../runner/running-order.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { YamlSource } from "../../target-file/yaml-source.ts";
+import { YamlSource } from "../../target-file/text/yaml-source.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { asStarted, judged, notATarget } from "../operations/run.ts";
 import { databaseOf, type InitOptions } from "../options.ts";

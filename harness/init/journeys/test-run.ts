@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
-import { exitInWords } from "../../environment/exit-in-words.ts";
-import { endOfLog } from "../../environment/likely-fix.ts";
+import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
+import { endOfLog } from "../../environment/start/likely-fix.ts";
 import type { Recorded } from "../../journeys/recorded.ts";
 import { lineOf } from "../../journeys/routes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";

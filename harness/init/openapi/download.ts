@@ -1,6 +1,6 @@
 /** Gets an OpenAPI document over HTTP: from a URL of the user, or from the usual paths of a service. */
 
-import { checkHosts } from "../../api/hosts.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
 import { lossInWords, sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import { type ApiDocument, BYTES_MAX, readDocument } from "../../environment/openapi/document.ts";

@@ -1,6 +1,6 @@
 /** The requests from which `init` starts: options, a URL, a curl command, or the operations of an OpenAPI document. */
 
-import { bodyText, headersIn } from "../../api/direct-target.ts";
+import { bodyText, headersIn } from "../../api/target/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
 import { withoutCredentials } from "../../detect/curl/credentials.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";

@@ -1,6 +1,6 @@
 /** Asks for permission, starts the service if necessary, and tries the proposals of `init` at it. */
 
-import { checkHosts } from "../../api/hosts.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { ALL_REPEATS_MAX } from "../../detect/client.ts";
 import type { Candidate, Written } from "../../detect/sample.ts";

@@ -4,7 +4,7 @@ import { valueAt } from "../../core/json.ts";
 import type { Written } from "../../detect/sample.ts";
 import { routesIn } from "../../detect/source/routes.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { assignmentsIn } from "../../target-file/env-text.ts";
+import { assignmentsIn } from "../../target-file/text/env-text.ts";
 import { documentedRequests } from "../guessing/documented-requests.ts";
 import { keyHeadersOf } from "../guessing/own-key.ts";
 import { documentOf } from "../guessing/route-document.ts";

@@ -2,8 +2,8 @@
 import { readFile } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
 import type { Sample } from "../../detect/sample.ts";
-import { takenPortIn } from "../../environment/likely-fix.ts";
-import { OtherPort } from "../../environment/other-port.ts";
+import { OtherPort } from "../../environment/replicas/other-port.ts";
+import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { ownTokens } from "../guessing/own-token.ts";
 import { variableLeads } from "../journeys/journey-variables.ts";

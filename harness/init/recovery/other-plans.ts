@@ -1,8 +1,8 @@
 /** Other ways to start a service, for a failure that no variable and no header explains. */
 import type { Failure } from "../../core/fail.ts";
 import { ranked, type Written } from "../../detect/sample.ts";
-import { takenPortIn } from "../../environment/likely-fix.ts";
-import { OtherPort } from "../../environment/other-port.ts";
+import { OtherPort } from "../../environment/replicas/other-port.ts";
+import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { isSubcommand } from "../project/documented-commands.ts";
 import { withStoresInCopy } from "../project/settings/edited-copy.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { freePort } from "../../environment/port.ts";
+import { freePort } from "../../environment/network/port.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { projectAt } from "../project/project.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";

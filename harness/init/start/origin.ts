@@ -1,9 +1,9 @@
 /** The address in a curl command or a URL: whether a service runs there, or the project in this folder is meant. */
-import { checkHosts } from "../../api/hosts.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { curlUrl } from "../../detect/curl/curl-request.ts";
 import { isCurl } from "../../detect/curl/words.ts";
-import { accepts } from "../../environment/port.ts";
+import { accepts } from "../../environment/network/port.ts";
 import { isLoopback } from "../../environment/sandbox/policy.ts";
 import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";

@@ -5,7 +5,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
-import { engine } from "../../environment/testcontainers.ts";
+import { engine } from "../../environment/containers/testcontainers.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import type { PartialFile } from "../partial.ts";

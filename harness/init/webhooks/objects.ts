@@ -7,7 +7,7 @@ import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { YamlSource } from "../../target-file/yaml-source.ts";
+import { YamlSource } from "../../target-file/text/yaml-source.ts";
 import { firstLook } from "../../terminal/first-look.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { lookupResponses } from "../guessing/webhook-lookup.ts";

@@ -9,13 +9,13 @@ import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { AFTER_SCENARIO_MICROS } from "../../model/run/tolerances.ts";
 import type { Sample, Span, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-import { acceptanceByReference } from "../evidence/acceptance.ts";
-import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
-import { callsOf } from "../evidence/calls-of.ts";
-import { hasOvercomeDecline, wasDeclined } from "../evidence/declines.ts";
-import { plainOperations } from "../evidence/final-refusal.ts";
-import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
-import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses.ts";
+import { callsOf } from "../evidence/calls/calls-of.ts";
+import { hasOvercomeDecline, wasDeclined } from "../evidence/calls/declines.ts";
+import { acceptanceByReference } from "../evidence/effects/acceptance.ts";
+import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
+import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/effects/reference-use.ts";
+import { plainOperations } from "../evidence/responses/final-refusal.ts";
+import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses/responses.ts";
 import { endOfTry } from "../evidence/tries.ts";
 
 export interface WrittenUse extends ReferenceUse {

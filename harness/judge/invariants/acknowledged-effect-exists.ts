@@ -8,7 +8,7 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { hasResponse, name } from "../evidence/responses.ts";
+import { hasResponse, name } from "../evidence/responses/responses.ts";
 import { isLost, weighed } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, otherWritesOf, placeOf, windowText } from "../ledger/words.ts";

@@ -1,8 +1,8 @@
 /** A sender does not repeat an acknowledged message, so its effect must exist by then. */
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation } from "../../model/run/invariant.ts";
-import { groupsByKey } from "../evidence/key-group.ts";
-import { isSuccess, name } from "../evidence/responses.ts";
+import { groupsByKey } from "../evidence/keys/key-group.ts";
+import { isSuccess, name } from "../evidence/responses/responses.ts";
 import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 
 export const acknowledgedMessageHasItsEffect = {

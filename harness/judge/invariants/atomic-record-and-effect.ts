@@ -6,7 +6,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { chargeCountOf } from "../evidence/calls-of.ts";
+import { chargeCountOf } from "../evidence/calls/calls-of.ts";
 import {
   endedBefore,
   lastReading,
@@ -16,8 +16,8 @@ import {
   type Subject,
   sightOf,
   subjectsOf,
-} from "../evidence/record-and-effect.ts";
-import { name } from "../evidence/responses.ts";
+} from "../evidence/effects/record-and-effect.ts";
+import { name } from "../evidence/responses/responses.ts";
 
 export const atomicRecordAndEffect = {
   id: "atomic-record-and-effect",

@@ -6,10 +6,11 @@ import { type Invariant, type Violation, verdictOf, violation } from "../../mode
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { LEASE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
-import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../evidence/conflict.ts";
-import { explanationOf } from "../evidence/explanation.ts";
-import { faultReach, killedAt } from "../evidence/fault-reach.ts";
-import { requestOf } from "../evidence/key-scope.ts";
+import { explanationOf } from "../evidence/excuses/explanation.ts";
+import { faultReach, killedAt } from "../evidence/excuses/fault-reach.ts";
+import { delayMicros, mayHaveMissedProcessor } from "../evidence/excuses/slow-machine.ts";
+import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../evidence/keys/conflict.ts";
+import { requestOf } from "../evidence/keys/key-scope.ts";
 import {
   endpointOf,
   isMismatch,
@@ -17,8 +18,7 @@ import {
   isSuccess,
   name,
   type RecordedResponse,
-} from "../evidence/responses.ts";
-import { delayMicros, mayHaveMissedProcessor } from "../evidence/slow-machine.ts";
+} from "../evidence/responses/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
 /** A gateway sends these statuses while the target may still be running (RFC 9110 sections 15.6.3, 15.6.5). */

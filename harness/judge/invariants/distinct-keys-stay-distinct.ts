@@ -3,10 +3,10 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { describe, excerpt, excerptAround } from "../../model/target/operation.ts";
-import { wasDeclined } from "../evidence/declines.ts";
-import { carries, groupsWithOwnKey, loneFirst } from "../evidence/key-group.ts";
-import { showsResponseOf } from "../evidence/own-effect.ts";
-import { saySame } from "../evidence/response-difference.ts";
+import { wasDeclined } from "../evidence/calls/declines.ts";
+import { showsResponseOf } from "../evidence/effects/own-effect.ts";
+import { carries, groupsWithOwnKey, loneFirst } from "../evidence/keys/key-group.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isConflict,
@@ -17,7 +17,7 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
+} from "../evidence/responses/responses.ts";
 import { weighed } from "../ledger/harm.ts";
 
 export const distinctKeysStayDistinct = {

@@ -3,8 +3,8 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
-import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { ownGroups, requestOf } from "../evidence/key-scope.ts";
+import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
 import {
   endpointOf,
   hasResponse,
@@ -14,7 +14,7 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
+} from "../evidence/responses/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = [...ABOUT_THE_CALLER, "decline"];
 

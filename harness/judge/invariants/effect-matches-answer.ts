@@ -9,8 +9,8 @@ import { parseJson, valueAt } from "../../core/json.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
-import { endpointOf, isSuccess, name } from "../evidence/responses.ts";
+import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/effects/reference-use.ts";
+import { endpointOf, isSuccess, name } from "../evidence/responses/responses.ts";
 
 export const effectMatchesAnswer = {
   id: "effect-matches-answer",

@@ -11,12 +11,12 @@ import {
 } from "../../model/run/invariant.ts";
 import type { Contract, Storage } from "../../model/target/contract.ts";
 import { describe } from "../../model/target/operation.ts";
-import { dependencyCallsOf, mainCallsOf } from "../evidence/calls-of.ts";
-import { isRefusedAsInvalid } from "../evidence/conflict.ts";
-import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { ownGroups, requestOf } from "../evidence/key-scope.ts";
-import { isAboutItsKey } from "../evidence/owner.ts";
-import { difference } from "../evidence/response-difference.ts";
+import { dependencyCallsOf, mainCallsOf } from "../evidence/calls/calls-of.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { isRefusedAsInvalid } from "../evidence/keys/conflict.ts";
+import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
+import { isAboutItsKey } from "../evidence/keys/owner.ts";
+import { difference } from "../evidence/responses/response-difference.ts";
 import {
   firstSuccess,
   isConflict,
@@ -26,7 +26,7 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
+} from "../evidence/responses/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
 export const errorPolicyIsKept = {

@@ -14,7 +14,8 @@ import {
 } from "../../model/run/invariant.ts";
 import { patternsText, type ResponsePattern } from "../../model/target/contract.ts";
 import { excerpt, type Payload } from "../../model/target/operation.ts";
-import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
+import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { isToldApart, isVariation } from "../evidence/keys/told-apart.ts";
 import {
   hasResponse,
   isMismatch,
@@ -23,8 +24,7 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
-import { isToldApart, isVariation } from "../evidence/told-apart.ts";
+} from "../evidence/responses/responses.ts";
 
 export const everyOutcomeFieldIsFingerprinted = {
   id: "every-outcome-field-is-fingerprinted",

@@ -3,9 +3,9 @@ import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { dependencyLine, keyLines, siteOf } from "../../model/run/outbound.ts";
-import { jobOf } from "../evidence/jobs.ts";
-import { isCompensated } from "../evidence/reference-use.ts";
-import { names } from "../evidence/responses.ts";
+import { jobOf } from "../evidence/effects/jobs.ts";
+import { isCompensated } from "../evidence/effects/reference-use.ts";
+import { names } from "../evidence/responses/responses.ts";
 import { HOW_TO_TIE } from "../ledger/call-questions.ts";
 import {
   type OddRefund,

@@ -13,10 +13,10 @@ import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { type OutboundCall, resultWordOf } from "../../model/run/outbound.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { mainCallsOf } from "../evidence/calls-of.ts";
-import { keepsDeclines } from "../evidence/declines.ts";
-import { nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
-import { names } from "../evidence/responses.ts";
+import { mainCallsOf } from "../evidence/calls/calls-of.ts";
+import { keepsDeclines } from "../evidence/calls/declines.ts";
+import { nothingRemembered, rememberedReferences } from "../evidence/effects/reference-use.ts";
+import { names } from "../evidence/responses/responses.ts";
 
 export const noBlindReexecution = {
   id: "no-blind-reexecution",

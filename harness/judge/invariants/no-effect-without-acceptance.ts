@@ -3,9 +3,9 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { jobOf } from "../evidence/jobs.ts";
-import { withoutPromisedRejection } from "../evidence/other-payload.ts";
-import { names } from "../evidence/responses.ts";
+import { jobOf } from "../evidence/effects/jobs.ts";
+import { withoutPromisedRejection } from "../evidence/keys/other-payload.ts";
+import { names } from "../evidence/responses/responses.ts";
 import { refusalHarmOf } from "../ledger/false-refusals.ts";
 import { ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, placeOf, windowText } from "../ledger/words.ts";

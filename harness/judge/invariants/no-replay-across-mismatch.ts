@@ -11,9 +11,10 @@ import {
 } from "../../model/run/invariant.ts";
 import { type Contract, matchesAny, patternsText } from "../../model/target/contract.ts";
 import { excerpt, excerptAround } from "../../model/target/operation.ts";
-import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
-import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
-import { saySame } from "../evidence/response-difference.ts";
+import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { isToldApart } from "../evidence/keys/told-apart.ts";
+import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isConflict,
@@ -26,9 +27,8 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
-import { showsSameResult } from "../evidence/same-result.ts";
-import { isToldApart } from "../evidence/told-apart.ts";
+} from "../evidence/responses/responses.ts";
+import { showsSameResult } from "../evidence/responses/same-result.ts";
 import { weighed } from "../ledger/harm.ts";
 
 export const noReplayAcrossMismatch = {

@@ -3,8 +3,8 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { rowsText } from "../../model/run/owner-rules.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
-import { name } from "../evidence/responses.ts";
-import { type Blame, blamesIn } from "../evidence/rule-blame.ts";
+import { type Blame, blamesIn } from "../evidence/effects/rule-blame.ts";
+import { name } from "../evidence/responses/responses.ts";
 
 const NAMED_MAX = 4;
 

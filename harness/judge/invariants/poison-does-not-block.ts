@@ -5,8 +5,8 @@ import { type Invariant, unnamed, type Violation, verdictOf, violation } from ".
 import { isPoison } from "../../model/target/delivery.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe } from "../../model/target/operation.ts";
-import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { isSuccess, name } from "../evidence/responses.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { isSuccess, name } from "../evidence/responses/responses.ts";
 import { weighed } from "../ledger/harm.ts";
 
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];

@@ -3,10 +3,11 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { linkPlace } from "../../model/target/job.ts";
-import { areTwoJobs, jobOf } from "../evidence/jobs.ts";
-import { ownerOf } from "../evidence/key-group.ts";
-import { requestOf } from "../evidence/key-scope.ts";
-import { type Difference, difference } from "../evidence/response-difference.ts";
+import { areTwoJobs, jobOf } from "../evidence/effects/jobs.ts";
+import { ownerOf } from "../evidence/keys/key-group.ts";
+import { requestOf } from "../evidence/keys/key-scope.ts";
+import { withoutLongResponses } from "../evidence/keys/told-apart.ts";
+import { type Difference, difference } from "../evidence/responses/response-difference.ts";
 import {
   contractFor,
   endpointOf,
@@ -17,8 +18,7 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
-import { withoutLongResponses } from "../evidence/told-apart.ts";
+} from "../evidence/responses/responses.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",

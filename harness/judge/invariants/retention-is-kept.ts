@@ -8,9 +8,9 @@ import { type Invariant, undocumented, type Violation, verdictOf, violation } fr
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
 import { excerptAround, type Micros } from "../../model/target/operation.ts";
-import { ownGroups, requestOf } from "../evidence/key-scope.ts";
-import { deviation, isAboutItsKey } from "../evidence/owner.ts";
-import { saySame } from "../evidence/response-difference.ts";
+import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
+import { deviation, isAboutItsKey } from "../evidence/keys/owner.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   firstSuccess,
   isMarkedReplay,
@@ -18,7 +18,7 @@ import {
   isSuccess,
   name,
   type RecordedResponse,
-} from "../evidence/responses.ts";
+} from "../evidence/responses/responses.ts";
 import { lastTouching, type Spans, spansOf } from "../evidence/spans.ts";
 
 export const retentionIsKept = {

@@ -14,12 +14,12 @@ import {
 } from "../../model/run/invariant.ts";
 import { type Contract, patternsText, type Treatment } from "../../model/target/contract.ts";
 import { excerpt, excerptAround, hasSharedText, OTHER_RESOURCE } from "../../model/target/operation.ts";
-import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
-import { effectCounter } from "../evidence/effect-counts.ts";
-import { promisesEffect } from "../evidence/jobs.ts";
-import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
-import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
-import { saySame } from "../evidence/response-difference.ts";
+import { effectCounter } from "../evidence/effects/effect-counts.ts";
+import { promisesEffect } from "../evidence/effects/jobs.ts";
+import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts";
+import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
+import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isConflict,
@@ -31,7 +31,7 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses.ts";
+} from "../evidence/responses/responses.ts";
 import { weighed } from "../ledger/harm.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;

@@ -5,8 +5,8 @@ import { isAboutTheCaller, lateFailures, type RecoveryCheck, recoversWithinMs } 
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { LATE_FAILURES_MIN } from "../../model/run/tolerances.ts";
 import { describe } from "../../model/target/operation.ts";
-import { type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { isSuccess, name } from "../evidence/responses.ts";
+import { type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { isSuccess, name } from "../evidence/responses/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = ["fault", "slow-machine"];
 

@@ -3,10 +3,10 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { describe } from "../../model/target/operation.ts";
-import { blockedDuring } from "../evidence/blocked.ts";
-import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { ownGroups } from "../evidence/key-scope.ts";
-import { isSuccess, name } from "../evidence/responses.ts";
+import { blockedDuring } from "../evidence/excuses/blocked.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { ownGroups } from "../evidence/keys/key-scope.ts";
+import { isSuccess, name } from "../evidence/responses/responses.ts";
 import { lastTouching, spansOf } from "../evidence/spans.ts";
 
 const ACCEPTED: readonly Explanation[] = [

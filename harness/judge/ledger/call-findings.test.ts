@@ -3,9 +3,9 @@ import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-b
 import type { Event } from "../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../model/run/outbound.ts";
 import { historyOf } from "../../recording/history-builder.ts";
-import { watchedCalls } from "../../report/call-warnings.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
 import { reportOf } from "../../report/make-report.ts";
-import { storiesOf } from "../../report/make-story.ts";
+import { watchedCalls } from "../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { invariants } from "../invariants/list.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";

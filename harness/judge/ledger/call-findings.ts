@@ -3,10 +3,10 @@
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { type OutboundCall, siteOf } from "../../model/run/outbound.ts";
-import { dependencyCallsOf } from "../evidence/calls-of.ts";
+import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
+import { type RouteCalls, routeCallsOf, sharedCallOf } from "../evidence/calls/route-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isSuccess } from "../evidence/responses.ts";
-import { type RouteCalls, routeCallsOf, sharedCallOf } from "../evidence/route-calls.ts";
+import { isSuccess } from "../evidence/responses/responses.ts";
 import { isTwice } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 

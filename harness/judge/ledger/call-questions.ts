@@ -18,11 +18,11 @@ import {
   safeLine,
   siteOf,
 } from "../../model/run/outbound.ts";
-import { keyQuestion } from "../evidence/key-question.ts";
-import { referenceUses } from "../evidence/reference-use.ts";
-import { refusedCallsOf } from "../evidence/refused-calls.ts";
-import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
-import { type UntiedCalls, untiedCalls } from "../evidence/untied-calls.ts";
+import { keyQuestion } from "../evidence/calls/key-question.ts";
+import { refusedCallsOf } from "../evidence/calls/refused-calls.ts";
+import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/calls/unequal-calls.ts";
+import { type UntiedCalls, untiedCalls } from "../evidence/calls/untied-calls.ts";
+import { referenceUses } from "../evidence/effects/reference-use.ts";
 import { callFindings } from "./call-findings.ts";
 import { entryOf } from "./ledger.ts";
 import { markerChoices } from "./marker-choices.ts";

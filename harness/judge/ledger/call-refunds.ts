@@ -13,12 +13,12 @@ import {
 } from "../../model/run/outbound.ts";
 import { isFinal, isThrottled } from "../../model/run/retry-policy.ts";
 import { THROTTLED_TRIES_MIN } from "../../model/run/tolerances.ts";
-import { dependencyCallsOf } from "../evidence/calls-of.ts";
-import { jobOf } from "../evidence/jobs.ts";
+import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
+import { jobOf } from "../evidence/effects/jobs.ts";
+import { isCompensated } from "../evidence/effects/reference-use.ts";
+import { faultsNear, mayHaveLostJob } from "../evidence/effects/work-doubt.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isCompensated } from "../evidence/reference-use.ts";
-import { isServerError } from "../evidence/responses.ts";
-import { faultsNear, mayHaveLostJob } from "../evidence/work-doubt.ts";
+import { isServerError } from "../evidence/responses/responses.ts";
 
 /**
  * `unavoidable`: a fault hid the outcome of a call without a key, so the service had to guess. `unfinished`: the operation

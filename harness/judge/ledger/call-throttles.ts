@@ -5,12 +5,12 @@ import { type OutboundCall, PROVIDER_RETRY_AFTER_S, siteOf } from "../../model/r
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { excerpt, type Micros } from "../../model/target/operation.ts";
 import { USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
-import { dependencyCallsOf } from "../evidence/calls-of.ts";
-import { isFinalRefusal, validOperations } from "../evidence/final-refusal.ts";
-import { jobOf } from "../evidence/jobs.ts";
+import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
+import { jobOf } from "../evidence/effects/jobs.ts";
+import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import type { ReferenceUse } from "../evidence/reference-use.ts";
-import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses.ts";
+import { isFinalRefusal, validOperations } from "../evidence/responses/final-refusal.ts";
+import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses/responses.ts";
 import { weighed } from "./harm.ts";
 
 export interface FinalThrottle {

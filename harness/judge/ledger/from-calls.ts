@@ -14,22 +14,16 @@ import {
   totalText,
 } from "../../model/run/outbound.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import {
   chargeCountOf,
   dependencyCallsOf,
   hasOptionalMainCall,
   mainWritesOf,
   usualSiteOf,
-} from "../evidence/calls-of.ts";
-import { effectCounter } from "../evidence/effect-counts.ts";
-import { equalOperations } from "../evidence/equal-operations.ts";
-import { type MissingCall, missingCalls } from "../evidence/missing-calls.ts";
-import { type MissingLateCall, missingLateCalls } from "../evidence/missing-late-calls.ts";
-import { oncePerHistory } from "../evidence/once.ts";
-import type { ReferenceUse } from "../evidence/reference-use.ts";
-import { refusedCallsOf } from "../evidence/refused-calls.ts";
-import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../evidence/responses.ts";
+} from "../evidence/calls/calls-of.ts";
+import { type MissingCall, missingCalls } from "../evidence/calls/missing-calls.ts";
+import { type MissingLateCall, missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
+import { refusedCallsOf } from "../evidence/calls/refused-calls.ts";
 import {
   dependsOnKey,
   isRepeatAvoidable,
@@ -37,7 +31,13 @@ import {
   routeCallsOf,
   sharedCallOf,
   successesAfter,
-} from "../evidence/route-calls.ts";
+} from "../evidence/calls/route-calls.ts";
+import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
+import { effectCounter } from "../evidence/effects/effect-counts.ts";
+import { equalOperations } from "../evidence/effects/equal-operations.ts";
+import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
+import { oncePerHistory } from "../evidence/once.ts";
+import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../evidence/responses/responses.ts";
 import { CHARGES } from "./words.ts";
 
 const PART = { source: "call", least: 0, most: Infinity, isProof: true, isMain: false } as const;

@@ -1,7 +1,7 @@
 /** What the `effects` query counted while the holder of a key was paused. A second effect may be gone in the end. */
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { readingOf, takeoversOf } from "../evidence/takeover.ts";
+import { readingOf, takeoversOf } from "../evidence/keys/takeover.ts";
 
 /** With their markers. The last reading shows a single effect as well. */
 export function fromPauses(history: History): readonly (readonly [string, Tally])[] {

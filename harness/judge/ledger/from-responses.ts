@@ -2,8 +2,8 @@
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { excerpt } from "../../model/target/operation.ts";
-import { groupsWithOwnKey } from "../evidence/key-group.ts";
-import { severalResults } from "../evidence/result-ids.ts";
+import { groupsWithOwnKey } from "../evidence/keys/key-group.ts";
+import { severalResults } from "../evidence/responses/result-ids.ts";
 
 /** With their markers. `counted`: what the other sources count of each marker. */
 export function fromResponses(

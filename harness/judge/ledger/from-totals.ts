@@ -4,9 +4,9 @@ import type { PlainTotals } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { requestWithoutNames } from "../../model/target/operation.ts";
-import { faultReach } from "../evidence/fault-reach.ts";
-import type { ReferenceUse } from "../evidence/reference-use.ts";
-import { isRejected } from "../evidence/responses.ts";
+import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
+import { faultReach } from "../evidence/excuses/fault-reach.ts";
+import { isRejected } from "../evidence/responses/responses.ts";
 import { isQueryLate } from "./from-query.ts";
 import { isSameTotal, variedTotal } from "./varied-totals.ts";
 

@@ -1,10 +1,10 @@
 /** Keeps the writes that a job may still make from counting as lost. */
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { hasVanished } from "../evidence/jobs.ts";
-import type { ReferenceUse } from "../evidence/reference-use.ts";
-import { endpointOf } from "../evidence/responses.ts";
-import { doubtAbout, type WorkDoubt } from "../evidence/work-doubt.ts";
+import { hasVanished } from "../evidence/effects/jobs.ts";
+import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
+import { doubtAbout, type WorkDoubt } from "../evidence/effects/work-doubt.ts";
+import { endpointOf } from "../evidence/responses/responses.ts";
 
 export interface Counted {
   readonly use: ReferenceUse;

@@ -3,12 +3,12 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import { acceptanceByReference } from "../evidence/acceptance.ts";
-import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
-import { validOperations } from "../evidence/final-refusal.ts";
+import { acceptanceByReference } from "../evidence/effects/acceptance.ts";
+import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
+import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/effects/reference-use.ts";
+import type { WorkDoubt } from "../evidence/effects/work-doubt.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
-import type { WorkDoubt } from "../evidence/work-doubt.ts";
+import { validOperations } from "../evidence/responses/final-refusal.ts";
 import { fromCalls } from "./from-calls.ts";
 import { fromPauses } from "./from-pauses.ts";
 import { fromQuery } from "./from-query.ts";

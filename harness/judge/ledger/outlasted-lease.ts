@@ -5,10 +5,10 @@ import { type Violation, violation } from "../../model/run/invariant.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { RESOLVE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { retriesDuring } from "../evidence/blocked.ts";
-import { isTimeout } from "../evidence/errors.ts";
-import { name } from "../evidence/responses.ts";
-import { mayBeSlowness } from "../evidence/slow-machine.ts";
+import { retriesDuring } from "../evidence/excuses/blocked.ts";
+import { isTimeout } from "../evidence/excuses/errors.ts";
+import { mayBeSlowness } from "../evidence/excuses/slow-machine.ts";
+import { name } from "../evidence/responses/responses.ts";
 import { weighed } from "./harm.ts";
 
 interface LongLock {

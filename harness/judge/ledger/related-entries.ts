@@ -10,8 +10,8 @@ import {
   storyOf,
 } from "../../model/run/related.ts";
 import type { Harm } from "../../model/target/harm.ts";
+import { type ReferenceUse, referenceUses } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { type ReferenceUse, referenceUses } from "../evidence/reference-use.ts";
 import type { Assessment } from "../trials/restored/assessment.ts";
 import { assessmentsOf } from "../trials/restored/route-tallies.ts";
 import { type Account, harmsOf } from "./harm.ts";

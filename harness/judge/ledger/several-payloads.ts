@@ -1,10 +1,10 @@
 /** Keys that were sent with several payloads, under a contract by which only one of these can take effect. */
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import { effectCounter } from "../evidence/effect-counts.ts";
-import { takesOnePayload } from "../evidence/other-payload.ts";
-import { subjectsOf } from "../evidence/record-and-effect.ts";
-import { isRemembered } from "../evidence/reference-use.ts";
+import { effectCounter } from "../evidence/effects/effect-counts.ts";
+import { subjectsOf } from "../evidence/effects/record-and-effect.ts";
+import { isRemembered } from "../evidence/effects/reference-use.ts";
+import { takesOnePayload } from "../evidence/keys/other-payload.ts";
 import { harmsOf } from "./harm.ts";
 
 export interface SeveralPayloads {

@@ -1,18 +1,18 @@
 /** Finds the final refusals of valid operations. Whether they are true is for the ledger to say. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
-import { faultReach } from "../evidence/fault-reach.ts";
-import { isFinalRefusal, refusalOf } from "../evidence/final-refusal.ts";
-import { jobOf } from "../evidence/jobs.ts";
-import { isAfter } from "../evidence/key-group.ts";
-import type { ReferenceUse } from "../evidence/reference-use.ts";
+import { jobOf } from "../evidence/effects/jobs.ts";
+import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
+import { faultReach } from "../evidence/excuses/fault-reach.ts";
+import { isAfter } from "../evidence/keys/key-group.ts";
+import { isFinalRefusal, refusalOf } from "../evidence/responses/final-refusal.ts";
 import {
   firstSuccess,
   hasResponse,
   isServerError,
   ownContractOf,
   type RecordedResponse,
-} from "../evidence/responses.ts";
+} from "../evidence/responses/responses.ts";
 import type { Told } from "./harm.ts";
 
 export interface Refusal {

@@ -8,7 +8,7 @@ import type { History, OperationRecord } from "../../model/run/history.ts";
 import { TOTAL_DIGITS, TOTAL_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { RowAmounts } from "../../model/target/operation.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isSuccess } from "../evidence/responses.ts";
+import { isSuccess } from "../evidence/responses/responses.ts";
 
 export interface VariedTotal {
   readonly expected: string;

@@ -4,7 +4,7 @@ import type { History, RunHistory } from "../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../model/run/outbound.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { callsOf } from "../evidence/calls-of.ts";
+import { callsOf } from "../evidence/calls/calls-of.ts";
 import { extended } from "../extended.ts";
 import type { Defect, Victim } from "./place.ts";
 

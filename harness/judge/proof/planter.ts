@@ -2,8 +2,8 @@
 
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Reaction } from "../../model/run/proof.ts";
-import { missingCalls } from "../evidence/missing-calls.ts";
-import { missingLateCalls } from "../evidence/missing-late-calls.ts";
+import { missingCalls } from "../evidence/calls/missing-calls.ts";
+import { missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
 import { withFootprints } from "../footprints/footprints.ts";
 import { Memory } from "../footprints/memory.ts";
 import { type Judgement, judgeScenarios, type ScenarioVerdict, weight } from "../judge.ts";

@@ -1,7 +1,7 @@
 /** What a comparison takes from a load.json, and whether two loads are comparable. */
-import type { ComparedLoad } from "../../report/load-baseline.ts";
-import type { LoadFigures, LoadReport } from "../../report/load-report.ts";
-import { percentText, rateText } from "../../report/reporters/load-words.ts";
+import type { ComparedLoad } from "../../report/load/load-baseline.ts";
+import type { LoadFigures, LoadReport } from "../../report/load/load-report.ts";
+import { percentText, rateText } from "../../report/reporters/load/load-words.ts";
 
 /** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
 const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);

@@ -6,7 +6,7 @@ import { grouped } from "../../core/grouped.ts";
 import { CallCuts } from "../../environment/dependencies/call-cuts.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import type { LoadReport } from "../../report/load-report.ts";
+import type { LoadReport } from "../../report/load/load-report.ts";
 import type { MeasuredLoad } from "../conclusion.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import { FAULT_IDS, usesToxiproxy } from "../fault-list.ts";

@@ -14,7 +14,7 @@ import { endedProcessOf } from "../../environment/running-target.ts";
 import { namesRoute } from "../../model/run/route-choice.ts";
 import type { Target } from "../../model/target/target.ts";
 import { emptyOf } from "../../recording/report-directory.ts";
-import type { BenchReport } from "../../report/bench-report.ts";
+import type { BenchReport } from "../../report/bench/bench-report.ts";
 import { gapOf } from "../judging/findings.ts";
 import { directTransport } from "../traffic/transport.ts";
 import { isRead, type Journey, type JourneyStep, routesOf } from "./journey.ts";

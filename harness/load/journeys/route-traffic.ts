@@ -7,7 +7,7 @@ import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { HttpRequest, Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { BENCH_CLASSES, type BenchClass } from "../../report/bench-class.ts";
+import { BENCH_CLASSES, type BenchClass } from "../../report/bench/bench-class.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { Books } from "./books.ts";
 import type { JourneyStep } from "./journey.ts";

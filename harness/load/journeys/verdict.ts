@@ -5,7 +5,7 @@ import { grouped } from "../../core/grouped.ts";
 import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
-import type { LoadViolation } from "../../report/load-report.ts";
+import type { LoadViolation } from "../../report/load/load-report.ts";
 import { type Findings, NO_FINDINGS } from "../judging/findings.ts";
 import type { Books } from "./books.ts";
 import { QUIET_MS } from "./clean-plays.ts";

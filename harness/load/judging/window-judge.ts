@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { watchWallClock } from "../../environment/wall-clock.ts";
+import { watchWallClock } from "../../environment/machine/wall-clock.ts";
 import type { StageName } from "../../model/run/event.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import {

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadStep } from "../../report/load-report.ts";
+import type { LoadStep } from "../../report/load/load-report.ts";
 import { injectFaults } from "../fault-schedule.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import { runAutocannon } from "../traffic/autocannon-transport.ts";

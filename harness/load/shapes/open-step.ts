@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { openLoop } from "../../bench/open-loop.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadStep } from "../../report/load-report.ts";
+import type { LoadStep } from "../../report/load/load-report.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { PacedLoad } from "./running-load.ts";
 import { StartClock, tickMsOf } from "./start-clock.ts";

@@ -3,7 +3,7 @@
 import type { Sender } from "../../bench/sender/sender.ts";
 import type { Random } from "../../core/random.ts";
 import type { CallCuts } from "../../environment/dependencies/call-cuts.ts";
-import type { Disruption } from "../../report/load-report.ts";
+import type { Disruption } from "../../report/load/load-report.ts";
 import type { Aim } from "../aimed-faults.ts";
 import type { Deadline } from "../deadline.ts";
 import type { FaultId } from "../fault-list.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { partsOfObject } from "../../api/target-parts.ts";
+import { partsOfObject } from "../../api/target/target-parts.ts";
 import { contractOf } from "../../model/target/target.ts";
 import { operationMixOf, weightsOf } from "./operation-mix.ts";
 

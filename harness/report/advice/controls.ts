@@ -4,13 +4,13 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { effectCounter, likelyEffectCounter } from "../../judge/evidence/effect-counts.ts";
-import { isSuccess, withinRetention } from "../../judge/evidence/responses.ts";
+import { effectCounter, likelyEffectCounter } from "../../judge/evidence/effects/effect-counts.ts";
+import { isSuccess, withinRetention } from "../../judge/evidence/responses/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { falseRefusals } from "../../judge/ledger/false-refusals.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
-import { keysAlike } from "../keys-alike.ts";
+import { keysAlike } from "../failures/keys-alike.ts";
 import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, isSameResponse, overlap } from "./attempts.ts";
 
 /** `longest`: the length of the longest key that succeeded. */

@@ -5,13 +5,13 @@ import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { historyOf } from "../../recording/history-builder.ts";
+import { storiesOf } from "../failures/make-story.ts";
 import { reportOf } from "../make-report.ts";
-import { storiesOf } from "../make-story.ts";
 import { reportSchema } from "../report.ts";
+import { toldCauses } from "../reporters/failures/told-causes.ts";
 import { htmlReport } from "../reporters/html/report-page.tsx";
 import { junitReport } from "../reporters/junit.ts";
-import { markdownReport } from "../reporters/markdown.ts";
-import { toldCauses } from "../reporters/told-causes.ts";
+import { markdownReport } from "../reporters/markdown/markdown.ts";
 
 interface Setting {
   readonly writes?: readonly PlainWrite[];

@@ -2,8 +2,8 @@
 import type { Judgement } from "../../judge/judge.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { BrokenInvariant, Ingredient, Recipe } from "../../model/run/recipe.ts";
+import type { Trigger } from "../failures/trigger.ts";
 import { orderOf } from "../reported-interleaving.ts";
-import type { Trigger } from "../trigger.ts";
 import { controlsOf } from "./controls.ts";
 import { fits } from "./experiment.ts";
 import { faultsAround, triggerOfFault } from "./faults.ts";

@@ -1,6 +1,6 @@
 /** Which attempts made the effects of a duplicated operation, as far as the responses and the counts prove it. */
 import { grouped } from "../../core/grouped.ts";
-import { endpointOf, hasResponse, isMarkedReplay } from "../../judge/evidence/responses.ts";
+import { endpointOf, hasResponse, isMarkedReplay } from "../../judge/evidence/responses/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, overlap, statusOf } from "./attempts.ts";
 import { isDuring, triggerOfFault } from "./faults.ts";

@@ -1,7 +1,7 @@
 /** Which injected faults belong to some attempts, and what kind of trigger each is. */
 import { type FaultName, natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
-import type { Trigger } from "../trigger.ts";
+import type { Trigger } from "../failures/trigger.ts";
 
 /** Every other fault is an `error`. */
 const TRIGGER_OF: Readonly<Record<string, Trigger>> = {
@@ -56,4 +56,4 @@ export function isDuring({ from, until }: FaultWindow, { invokedAt, completedAt 
   return from <= completedAt && until >= invokedAt;
 }
 
-export { faultWords } from "../fault-words.ts";
+export { faultWords } from "../failures/fault-words.ts";

@@ -9,7 +9,7 @@ import { grouped } from "../../core/grouped.ts";
 import { INVARIANT_IDS } from "../../model/run/invariant.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { withoutIds } from "../../model/target/operation.ts";
-import { TRIGGERS, type Trigger } from "../trigger.ts";
+import { TRIGGERS, type Trigger } from "../failures/trigger.ts";
 import type { Finding } from "./finding.ts";
 import { agreesWith, covers, hasSameSymptom } from "./minimised.ts";
 import type { Repair } from "./repair.ts";

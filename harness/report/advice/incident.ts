@@ -1,15 +1,15 @@
 /** A violation with everything that the history recorded about its key. Repairs are chosen from this alone. */
 
 import { grouped } from "../../core/grouped.ts";
-import { mainWritesOf } from "../../judge/evidence/calls-of.ts";
-import { isSuccess } from "../../judge/evidence/responses.ts";
+import { mainWritesOf } from "../../judge/evidence/calls/calls-of.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { findingOf } from "../../judge/ledger/call-findings.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
 import type { Recipe } from "../../model/run/recipe.ts";
-import { shownEffects } from "../shown-effects.ts";
+import { shownEffects } from "../failures/shown-effects.ts";
 import type { Controls } from "./controls.ts";
 import { faultsAround } from "./faults.ts";
 

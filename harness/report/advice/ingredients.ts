@@ -2,7 +2,7 @@
 import type { FaultWindow } from "../../model/run/history.ts";
 import { INGREDIENTS, type Ingredient, type Recipe } from "../../model/run/recipe.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { TRIGGERS, type Trigger } from "../trigger.ts";
+import { TRIGGERS, type Trigger } from "../failures/trigger.ts";
 import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
 import { neededIngredients } from "./experiment.ts";
 import { triggerOfFault } from "./faults.ts";

@@ -1,5 +1,5 @@
 /** Reads from the trace of a trial what its requests did with their key. */
-import { isSuccess } from "../../judge/evidence/responses.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";

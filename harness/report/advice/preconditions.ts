@@ -1,6 +1,6 @@
 /** What the recorded statements must show before a repair may say how they should change. */
 import { parseJson } from "../../core/json.ts";
-import { isSuccess } from "../../judge/evidence/responses.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { isFunction, isLasting, rowsOf, takesLock } from "../trace/timeline.ts";
 import { bodyOf, isBefore, statusOf } from "./attempts.ts";
 import type { Incident } from "./incident.ts";

@@ -1,10 +1,10 @@
 /**
  * Finds the trigger of any violation. For a violation without a repair, it also chooses the few attempts that prove it.
  */
-import { isRejected } from "../../judge/evidence/responses.ts";
+import { isRejected } from "../../judge/evidence/responses/responses.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
-import { TRIGGERS, type Trigger } from "../trigger.ts";
+import { TRIGGERS, type Trigger } from "../failures/trigger.ts";
 import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 import { executions, freshSuccesses } from "./executions.ts";
 import { triggerOfFault } from "./faults.ts";

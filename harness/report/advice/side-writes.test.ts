@@ -6,7 +6,7 @@ import type { Event } from "../../model/run/event.ts";
 import type { Trait } from "../../model/run/writes.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
-import { toldCauses } from "../reporters/told-causes.ts";
+import { toldCauses } from "../reporters/failures/told-causes.ts";
 
 const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
 const TRAITS: Record<string, readonly Trait[]> = {

@@ -1,6 +1,6 @@
 /** The service's own statements, so that advice can name them and does not propose them again. */
 import { shortStatement } from "../../core/short-statement.ts";
-import { endpointOf } from "../../judge/evidence/responses.ts";
+import { endpointOf } from "../../judge/evidence/responses/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { orderOf } from "../reported-interleaving.ts";

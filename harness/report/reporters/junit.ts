@@ -3,25 +3,25 @@
  * run fails, and an error only if the run does not pass.
  */
 
+import { shardNote } from "../parts/shard-report.ts";
 import type { Report, ReportedViolation } from "../report.ts";
-import { shardNote } from "../shard-report.ts";
-import { adviceLines, triggerLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
-import { storyLines } from "./failure-text.ts";
+import { adviceLines, triggerLines } from "./failures/advice-lines.ts";
+import { storyLines } from "./failures/failure-text.ts";
+import { resultOf, stateOf } from "./failures/known-text.ts";
+import { commandLines, type Line, shownFailure } from "./failures/shown-failure.ts";
+import { isKnown, type ToldCause, toldCauses } from "./failures/told-causes.ts";
+import { nextSteps } from "./gaps/next-steps.ts";
 import { type Case, junitXml, type Suite } from "./junit-xml.ts";
-import { resultOf, stateOf } from "./known-text.ts";
-import { nextSteps } from "./next-steps.ts";
 import { partsLines } from "./parts-text.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
-import { proofLines } from "./proof-terminal.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { routeRows } from "./route-rows.ts";
-import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
 import { summaryRows } from "./summary-rows.ts";
-import { isKnown, type ToldCause, toldCauses } from "./told-causes.ts";
+import { proofLines } from "./terminal/proof-terminal.ts";
 import { watchedText } from "./watched-text.ts";
 
 export function junitReport(given: Report): string {

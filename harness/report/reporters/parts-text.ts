@@ -1,6 +1,7 @@
 /** The parts of a target file, each with its result. */
+
+import { isJoined } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
-import { isJoined } from "../report-parts.ts";
 
 const WORDS = {
   pass: "passed",

@@ -5,11 +5,11 @@ import type { ProofRow } from "../proof.ts";
 import type { Report } from "../report.ts";
 import { htmlReport } from "./html/report-page.tsx";
 import { junitReport } from "./junit.ts";
-import { markdownReport } from "./markdown.ts";
+import { markdownReport } from "./markdown/markdown.ts";
 import { proofBlocks } from "./proof-table.ts";
-import { briefProofLines, proofLines } from "./proof-terminal.ts";
-import { terminalReport } from "./terminal.ts";
-import { briefReport } from "./terminal-brief.ts";
+import { briefProofLines, proofLines } from "./terminal/proof-terminal.ts";
+import { terminalReport } from "./terminal/terminal.ts";
+import { briefReport } from "./terminal/terminal-brief.ts";
 
 const OPTIONS = { color: false, callerHeaders: {} };
 const rowOf = (name: string, rest: Partial<ProofRow> = {}): ProofRow => ({

@@ -1,11 +1,11 @@
 /** The proof of a run or a load in words: a block for each operation, and a row for each place. */
 
 import { grouped } from "../../core/grouped.ts";
-import { isKeylessKind } from "../keyless.ts";
+import { isKeylessKind } from "../failures/keyless.ts";
+import { isJoined } from "../parts/report-parts.ts";
 import type { ProofRow } from "../proof.ts";
 import type { Report } from "../report.ts";
-import { isJoined } from "../report-parts.ts";
-import { resultOf } from "./known-text.ts";
+import { resultOf } from "./failures/known-text.ts";
 
 export interface ProofBlock {
   /** Such as `writes of pay`. */

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
-import { joinedReport } from "../join-reports.ts";
+import { joinedReport } from "../parts/join-reports.ts";
 import type { Report } from "../report.ts";
 import { htmlReport } from "./html/report-page.tsx";
 import { junitReport } from "./junit.ts";
-import { markdownReport } from "./markdown.ts";
-import { terminalReport } from "./terminal.ts";
+import { markdownReport } from "./markdown/markdown.ts";
+import { terminalReport } from "./terminal/terminal.ts";
 
 const CLAIM = /took effect (exactly )?once|had one effect|\b0 (duplicated|lost)/;
 const OPTIONS = { color: false, callerHeaders: {} };

@@ -1,7 +1,7 @@
 /** The final state of the keys, in words: one line of counts, and one line for each key that cannot be resolved. */
 
+import { isJoined, isKeylessRun, reportsIn } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
-import { isJoined, isKeylessRun, reportsIn } from "../report-parts.ts";
 import { counted } from "./counted.ts";
 import { isUnproved } from "./proof-table.ts";
 import { isResponsesOnly } from "./watched-text.ts";

@@ -1,14 +1,14 @@
 /** What a run says beside its verdict. The terminal, Markdown, and HTML all print this list, and escape it. */
 
-import { excusedLines } from "../excused.ts";
-import { firstOperationRemarks } from "../first-operation.ts";
-import { interleavingRemarks } from "../interleaving-remarks.ts";
-import { loadRemarks } from "../load-remarks.ts";
-import { repeatRemarks } from "../repeat-remarks.ts";
+import { searchRemarks } from "../fuzz/sequence-report.ts";
+import { fromParts, reportsIn } from "../parts/report-parts.ts";
+import { excusedLines } from "../remarks/excused.ts";
+import { firstOperationRemarks } from "../remarks/first-operation.ts";
+import { interleavingRemarks } from "../remarks/interleaving-remarks.ts";
+import { loadRemarks } from "../remarks/load-remarks.ts";
+import { repeatRemarks } from "../remarks/repeat-remarks.ts";
+import { omittedIn } from "../remarks/uncalled.ts";
 import type { Report } from "../report.ts";
-import { fromParts, reportsIn } from "../report-parts.ts";
-import { searchRemarks } from "../sequence-report.ts";
-import { omittedIn } from "../uncalled.ts";
 import { fewNames } from "./few-names.ts";
 import { isQuestion } from "./questions.ts";
 import { TABLES_NAMED_MAX } from "./watched-text.ts";

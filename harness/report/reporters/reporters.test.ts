@@ -7,8 +7,8 @@ import { reportOf } from "../make-report.ts";
 import { type Report, reportSchema } from "../report.ts";
 import { jsonReport } from "./json.ts";
 import { junitReport } from "./junit.ts";
-import { markdownReport } from "./markdown.ts";
-import { terminalReport } from "./terminal.ts";
+import { markdownReport } from "./markdown/markdown.ts";
+import { terminalReport } from "./terminal/terminal.ts";
 
 function reportOn(sketch: HistorySketch): Report {
   return reportOf(judge(historyOf(sketch.events()), invariants));

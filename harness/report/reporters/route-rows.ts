@@ -2,8 +2,8 @@
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 import { type ReportedRoute, UNREACHED } from "../reported-route.ts";
+import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
-import { isKnown } from "./told-causes.ts";
 
 export interface RouteRow {
   readonly route: string;

@@ -2,12 +2,12 @@
 
 import { blockedText } from "../../core/span-text.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
+import { isKeylessRun } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
-import { isKeylessRun } from "../report-parts.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
 import { counted } from "./counted.ts";
+import { resultOf, stateOf } from "./failures/known-text.ts";
 import { fewNames } from "./few-names.ts";
-import { resultOf, stateOf } from "./known-text.ts";
 
 export interface SummaryRow {
   readonly id: keyof Summary | "rules";

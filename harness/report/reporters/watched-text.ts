@@ -1,7 +1,8 @@
 /** Where a run looked for effects. A pass says nothing about any other place. */
+
+import { isKeylessRun } from "../parts/report-parts.ts";
+import { sourcesOf } from "../remarks/sources.ts";
 import type { Report } from "../report.ts";
-import { isKeylessRun } from "../report-parts.ts";
-import { sourcesOf } from "../sources.ts";
 import { fewNames } from "./few-names.ts";
 import { singleQuestions } from "./questions.ts";
 

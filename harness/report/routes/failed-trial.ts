@@ -7,9 +7,9 @@ import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isRestored, type RestoredGroup, type TrialKind } from "../../model/run/related.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
-import { entryOf } from "../keyless-symptom.ts";
+import { entryOf } from "../failures/keyless-symptom.ts";
+import type { Trigger } from "../failures/trigger.ts";
 import type { FailedRoute } from "../reported-route.ts";
-import type { Trigger } from "../trigger.ts";
 
 export interface FailedTrial {
   readonly group: RestoredGroup;

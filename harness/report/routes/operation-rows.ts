@@ -1,11 +1,11 @@
 /** The rows of the table of routes for the operations that a target file describes. */
-import { isSuccess } from "../../judge/evidence/responses.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { isCommand } from "../../model/target/command.ts";
 import { HARMS } from "../../model/target/harm.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import { foundIn } from "../found.ts";
+import { foundIn } from "../failures/found.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
 

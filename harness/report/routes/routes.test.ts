@@ -4,10 +4,10 @@ import { comparedWith, knownFileOf } from "../known.ts";
 import { reportSchema } from "../report.ts";
 import { htmlReport } from "../reporters/html/report-page.tsx";
 import { junitReport } from "../reporters/junit.ts";
-import { markdownReport } from "../reporters/markdown.ts";
+import { markdownReport } from "../reporters/markdown/markdown.ts";
 import { routeRows } from "../reporters/route-rows.ts";
-import { terminalReport } from "../reporters/terminal.ts";
-import { briefReport } from "../reporters/terminal-brief.ts";
+import { terminalReport } from "../reporters/terminal/terminal.ts";
+import { briefReport } from "../reporters/terminal/terminal-brief.ts";
 
 const PLAIN = { color: false, callerHeaders: {}, page: "report.html" };
 const [PAY, SHIP] = [{ route: "POST /pay" }, { route: "POST /orders/:id/ship" }];

@@ -1,6 +1,6 @@
 /** What one plain request does when nothing disturbs it. A failure's trace is compared with it. */
 import { grouped } from "../../core/grouped.ts";
-import { isSuccess } from "../../judge/evidence/responses.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { TracedStep } from "../../model/run/trace.ts";
 import { deedsOf, type OtherSteps } from "./deeds.ts";

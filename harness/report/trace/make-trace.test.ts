@@ -4,10 +4,10 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Trace, TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
-import { faultWords } from "../fault-words.ts";
+import { faultWords } from "../failures/fault-words.ts";
 import { reportOf } from "../make-report.ts";
 import type { ReportedViolation } from "../report.ts";
-import { traceLines } from "../reporters/trace-text.ts";
+import { traceLines } from "../reporters/failures/trace-text.ts";
 import { traceOf } from "./make-trace.ts";
 import { takesLock } from "./timeline.ts";
 

@@ -2,10 +2,10 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { curlOf } from "../curl.ts";
+import { curlOf } from "../failures/curl.ts";
+import { shownAttempt } from "../failures/shown-attempt.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
-import { shownAttempt } from "../shown-attempt.ts";
 import type { Case } from "./case.ts";
 import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
 import { deedsOf } from "./deeds.ts";

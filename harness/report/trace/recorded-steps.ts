@@ -1,5 +1,5 @@
 /** The steps that a scenario without a trace still has: the calls of some operations, and the statements of an interleaving. */
-import { callsOf } from "../../judge/evidence/calls-of.ts";
+import { callsOf } from "../../judge/evidence/calls/calls-of.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";

@@ -1,7 +1,7 @@
 /** Compares the writes of an operation with those of a clean request, and marks the one too many or the one that is missing. */
 import { grouped } from "../../core/grouped.ts";
-import { isSuccess } from "../../judge/evidence/responses.ts";
-import { resourceNameOf } from "../resource-name.ts";
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
+import { resourceNameOf } from "../failures/resource-name.ts";
 import type { Case } from "./case.ts";
 import { isInTable, wrongTallies } from "./case.ts";
 import {

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { placeInCache } from "../../environment/cache.ts";
+import { placeInCache } from "../../environment/machine/cache.ts";
 import { ownEnvironment } from "../../environment/process/reaper.ts";
 import { SIZE_NAMES, type SizeName } from "../../model/target/size.ts";
 import type { Target } from "../../model/target/target.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Sighting } from "../../environment/own-statements.ts";
+import type { Sighting } from "../../environment/statements/own-statements.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
 import { untilLateCommit } from "./late-commit.ts";
 

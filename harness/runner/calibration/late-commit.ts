@@ -1,6 +1,6 @@
 /** Some frameworks send the response first and commit afterwards. Faults can be placed at that commit only if it is seen. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Sighting, withUnnamedStart } from "../../environment/own-statements.ts";
+import { type Sighting, withUnnamedStart } from "../../environment/statements/own-statements.ts";
 import { openWritesOf } from "./plain-writes.ts";
 
 /** The commit follows at once. The limit is for a busy machine. */

@@ -13,9 +13,9 @@ import {
   type Sighting,
   type Sightings,
   withUnnamedStart,
-} from "../../environment/own-statements.ts";
-import type { StatementFailpoints } from "../../environment/statement-failpoints.ts";
-import { placesOf } from "../../environment/statement-places.ts";
+} from "../../environment/statements/own-statements.ts";
+import type { StatementFailpoints } from "../../environment/statements/statement-failpoints.ts";
+import { placesOf } from "../../environment/statements/statement-places.ts";
 import { stretchedMs } from "../../model/run/load.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { assumedLeaseMs, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";

@@ -1,6 +1,6 @@
 /** Reads from the statements of one fault-free request which of its writes commit together. */
 
-import type { Sighting } from "../../environment/own-statements.ts";
+import type { Sighting } from "../../environment/statements/own-statements.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Speed } from "../../model/run/load.ts";
 import type { Target } from "../../model/target/target.ts";
-import { loadText } from "../../report/load-remarks.ts";
+import { loadText } from "../../report/remarks/load-remarks.ts";
 import { keepSize, lastSizeOf } from "./last-size.ts";
 import { sizingOf } from "./sizing.ts";
 

@@ -2,7 +2,7 @@
  * Finds the operations at which no write can be refused, such as one that only opens a Checkout Session. The store proxy
  * and the change stream must agree: the first misses work after the response, and the second misses unlogged tables.
  */
-import type { Habits } from "../../environment/own-statements.ts";
+import type { Habits } from "../../environment/statements/own-statements.ts";
 import type { Sample } from "../../model/run/writes.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import type { Stage } from "../stage.ts";

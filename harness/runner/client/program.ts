@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { filledIn } from "../../core/placeholder.ts";
 import { type Exit, ownEnvironment } from "../../environment/process/reaper.ts";
 import type { StartCommand } from "../../environment/process/reaper-messages.ts";
-import type { Names } from "../../environment/target-command.ts";
+import type { Names } from "../../environment/start/target-command.ts";
 import { type ClientFile, TOLD } from "../../model/client/client.ts";
 import type { RoundEnd } from "../../model/client/client-history.ts";
 import { environmentSecrets } from "../../model/target/secrets.ts";

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { exitInWords } from "../../environment/exit-in-words.ts";
+import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { KeptProcess, Reaper } from "../../environment/process/reaper.ts";
 import type { Addresses } from "../../environment/processor/addresses.ts";
 import { type KeyedRequest, keyedRequest } from "../../environment/processor/keyed-request.ts";

@@ -5,7 +5,7 @@ import pg from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { serving, stageAt } from "../../dev/testing/stage.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
-import { StatementFailpoints } from "../../environment/statement-failpoints.ts";
+import { StatementFailpoints } from "../../environment/statements/statement-failpoints.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import { readHistory } from "../../recording/read-history.ts";
 import { momentsOfFirstUse } from "../../store-proxy/moments.ts";

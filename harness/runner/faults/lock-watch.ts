@@ -1,6 +1,6 @@
 /** Records who waits for the locks of a request that one of our faults has paused. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type LockWaits, sessionsOf } from "../../environment/lock-waits.ts";
+import { type LockWaits, sessionsOf } from "../../environment/databases/lock-waits.ts";
 import { type Block, type LockWait, UNNAMED_SESSION, waitsForIdle } from "../../model/run/lock-wait.ts";
 import { RECOVERY_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { interleavingRemarks } from "../../report/interleaving-remarks.ts";
+import { interleavingRemarks } from "../../report/remarks/interleaving-remarks.ts";
 import { EMPTY_CATALOGUE } from "../../store-proxy/catalogue.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
 import { InterleavingCoverage } from "./interleaving-coverage.ts";

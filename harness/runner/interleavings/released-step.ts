@@ -1,6 +1,6 @@
 /** A step that the store is executing. It either ends, or waits for a lock that only another move can release. */
 
-import { sessionsOf } from "../../environment/lock-waits.ts";
+import { sessionsOf } from "../../environment/databases/lock-waits.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { HeldMove } from "./scheduled-request.ts";

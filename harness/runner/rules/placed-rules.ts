@@ -1,7 +1,7 @@
 /** Gives each rule of a target file its database. */
 import { Failure } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
-import { sqliteFileOf } from "../../environment/sqlite-file.ts";
+import { sqliteFileOf } from "../../environment/databases/sqlite-file.ts";
 import { statementOf } from "../../model/target/rule-sql.ts";
 import type { Target, TargetFile } from "../../model/target/target.ts";
 import { SQL_SCHEMES, storeAt } from "../../stores/list.ts";

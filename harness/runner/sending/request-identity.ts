@@ -1,5 +1,5 @@
 /** The values that distinguish the statements and rows of one request from all others. */
-import { distinctNamesOf, type Sender } from "../../environment/request-names.ts";
+import { distinctNamesOf, type Sender } from "../../environment/statements/request-names.ts";
 import type { OwnWrites } from "../../model/run/controls.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Stage } from "../stage.ts";

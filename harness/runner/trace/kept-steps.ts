@@ -1,6 +1,6 @@
 /** Gives each step to its scenario, notes which requests it names, and leaves out the polls that found nothing. */
 import { grouped } from "../../core/grouped.ts";
-import { distinctNamesOf, type Sender } from "../../environment/request-names.ts";
+import { distinctNamesOf, type Sender } from "../../environment/statements/request-names.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { mentions, rowsIn } from "../../store-proxy/held-session.ts";

@@ -3,7 +3,7 @@
  * Only those around a failure reach the history.
  */
 
-import { distinctNamesOf } from "../../environment/request-names.ts";
+import { distinctNamesOf } from "../../environment/statements/request-names.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Trace } from "../../model/run/trace.ts";

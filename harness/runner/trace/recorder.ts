@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { COMMANDS_LOG } from "../../environment/commands.ts";
-import { sqliteFileOf } from "../../environment/sqlite-file.ts";
+import { sqliteFileOf } from "../../environment/databases/sqlite-file.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Trace, TracedLog } from "../../model/run/trace.ts";
 import { redacted } from "../../model/target/secrets.ts";

@@ -2,9 +2,9 @@
 import { delimiter, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { unlessAborted } from "../../environment/abort.ts";
-import { ClusterTemplate } from "../../environment/cluster-template.ts";
+import { ClusterTemplate } from "../../environment/databases/cluster-template.ts";
+import { outputOf } from "../../environment/machine/program.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
-import { outputOf } from "../../environment/program.ts";
 import type { ServerOptions } from "../../environment/server.ts";
 import { CHARACTER_SET } from "./included.ts";
 import { BINARY_LOG } from "./log-settings.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { accepts } from "../../environment/port.ts";
+import { accepts } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startMysql } from "./mysql.ts";
 import { readMysql } from "./query.ts";

@@ -1,14 +1,14 @@
 /** MySQL or MariaDB for targets that name it: the server of a URL, a program of this machine, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { dockerRun } from "../../environment/docker-run.ts";
-import { givenUrl } from "../../environment/given-server.ts";
+import { dockerRun } from "../../environment/containers/docker-run.ts";
+import { givenUrl } from "../../environment/databases/given-server.ts";
+import { folderSnapshots } from "../../environment/databases/snapshots.ts";
+import { outputOf } from "../../environment/machine/program.ts";
 import { type KeptProcess, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
-import { outputOf } from "../../environment/program.ts";
 import { restartable } from "../../environment/restartable.ts";
 import type { RunningServer, ServerOptions } from "../../environment/server.ts";
-import { folderSnapshots } from "../../environment/snapshots.ts";
-import { startOnFreePort } from "../../environment/start-on-free-port.ts";
+import { startOnFreePort } from "../../environment/start/start-on-free-port.ts";
 import { databaseOnServer } from "./existing-server.ts";
 import { CHARACTER_SET, DATABASE, SERVICE_LOGIN } from "./included.ts";
 import { installedServer } from "./installed.ts";

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { isOpenToAll } from "../../environment/open-to-all.ts";
+import { isOpenToAll } from "../../environment/machine/open-to-all.ts";
 import type { Owner } from "../../environment/process/reaper-messages.ts";
 
 /** PostgreSQL refuses to run as root. For root, this is another user that the system already has. */

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { startContainer } from "../../environment/container.ts";
+import { startContainer } from "../../environment/containers/container.ts";
 import type { Reaper } from "../../environment/process/reaper.ts";
 import type { ServerOptions } from "../../environment/server.ts";
 import type { PostgresServer } from "./postgres-server.ts";

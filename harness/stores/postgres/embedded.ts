@@ -7,13 +7,13 @@
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { unlessAborted } from "../../environment/abort.ts";
-import { type ClusterMaker, ClusterTemplate } from "../../environment/cluster-template.ts";
-import { checkPostgres } from "../../environment/platform.ts";
+import { type ClusterMaker, ClusterTemplate } from "../../environment/databases/cluster-template.ts";
+import { folderSnapshots } from "../../environment/databases/snapshots.ts";
+import { checkPostgres } from "../../environment/machine/platform.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
 import type { Owner } from "../../environment/process/reaper-messages.ts";
 import { restartable } from "../../environment/restartable.ts";
-import { folderSnapshots } from "../../environment/snapshots.ts";
-import { startOnFreePort } from "../../environment/start-on-free-port.ts";
+import { startOnFreePort } from "../../environment/start/start-on-free-port.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
 import { CERTIFICATE_FILES, tlsOf, writeCertificate } from "./certificate.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";

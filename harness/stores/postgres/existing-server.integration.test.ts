@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { idemproof, killedRun } from "../../dev/testing/command.ts";
-import { freePort } from "../../environment/port.ts";
+import { freePort } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { checkVersion } from "./existing-server.ts";
 import { startPostgres } from "./postgres.ts";

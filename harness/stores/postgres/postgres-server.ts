@@ -1,5 +1,5 @@
 import type { Backend } from "../../environment/backend.ts";
-import type { ClusterTemplate } from "../../environment/cluster-template.ts";
+import type { ClusterTemplate } from "../../environment/databases/cluster-template.ts";
 import type { RunningServer, ServerOptions } from "../../environment/server.ts";
 
 /** A PostgreSQL server, wherever it runs. Its URL is that of a database that only this run uses. */

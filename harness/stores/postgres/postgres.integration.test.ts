@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { PROJECT, type Ran, runProcess } from "../../dev/testing/command.ts";
 import { leftAfter, TEST_RUN } from "../../dev/testing/processes.ts";
-import { accepts } from "../../environment/port.ts";
+import { accepts } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { ownerIn } from "./binaries.ts";
 import { startPostgres } from "./postgres.ts";

@@ -3,7 +3,7 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePort } from "../../environment/port.ts";
+import { freePort } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession, statementLimit } from "./session.ts";

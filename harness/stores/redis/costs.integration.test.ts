@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePort } from "../../environment/port.ts";
+import { freePort } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { requestCosts } from "../request-costs.ts";
 import { RedisCounter } from "./costs.ts";

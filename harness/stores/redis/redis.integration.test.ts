@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { idemproof, type Ran } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { accepts, freePort } from "../../environment/port.ts";
+import { accepts, freePort } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startRedis } from "./redis.ts";
 

@@ -1,14 +1,14 @@
 /** Redis for targets that name it: the server of a URL, a program on PATH, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { dockerRun } from "../../environment/docker-run.ts";
-import { givenUrl } from "../../environment/given-server.ts";
-import { checkListening } from "../../environment/port.ts";
+import { dockerRun } from "../../environment/containers/docker-run.ts";
+import { givenUrl } from "../../environment/databases/given-server.ts";
+import { outputOf } from "../../environment/machine/program.ts";
+import { checkListening } from "../../environment/network/port.ts";
 import { type KeptProcess, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
-import { outputOf } from "../../environment/program.ts";
 import { restartable } from "../../environment/restartable.ts";
 import type { RunningServer, ServerOptions } from "../../environment/server.ts";
-import { startOnFreePort } from "../../environment/start-on-free-port.ts";
+import { startOnFreePort } from "../../environment/start/start-on-free-port.ts";
 import { evictionOf } from "./faults.ts";
 import { fallBehind } from "./replica.ts";
 import { checkLoaded, redisSnapshots } from "./snapshots.ts";

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import type { KeptProcess } from "../../environment/process/reaper.ts";
 import type { RestartableServer } from "../../environment/restartable.ts";
-import { startOnFreePort } from "../../environment/start-on-free-port.ts";
+import { startOnFreePort } from "../../environment/start/start-on-free-port.ts";
 import type { Cure } from "../../model/run/controls.ts";
 import { ask } from "./faults.ts";
 

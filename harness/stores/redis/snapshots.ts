@@ -1,7 +1,7 @@
 /** Snapshots as RDB files. Only the first process and a restored one know the folder: a restart still loses all keys. */
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Snapshots } from "../../environment/snapshots.ts";
+import type { Snapshots } from "../../environment/databases/snapshots.ts";
 import { ask } from "./faults.ts";
 
 interface SavingServer {

@@ -3,7 +3,7 @@
  * transaction. They cannot see where a transaction ends, so each change counts as a commit at the time of its statement.
  */
 
-import { unskewedMs } from "../../environment/skewed-clock.ts";
+import { unskewedMs } from "../../environment/replicas/skewed-clock.ts";
 import type { ChangeLog, Commit, RowRewrite } from "../../probes/tables/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
 import type { TextRow } from "./file-process.ts";

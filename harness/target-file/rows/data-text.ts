@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { messageOf } from "../../core/fail.ts";
-import { decodedText } from "../text-encoding.ts";
+import { decodedText } from "../text/text-encoding.ts";
 
 /** All rows stay in memory, in every shard. */
 const DATA_BYTES_MAX = 16 * 1024 * 1024;

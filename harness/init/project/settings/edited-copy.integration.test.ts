@@ -7,7 +7,7 @@ import { filledIn } from "../../../core/placeholder.ts";
 import type { Written } from "../../../detect/sample.ts";
 import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
-import { withUrlParts } from "../../../environment/start-names.ts";
+import { withUrlParts } from "../../../environment/start/start-names.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
 import { withPortInCopy, withStoresInCopy } from "./edited-copy.ts";
 

@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
-import { assignmentsIn, ENV_FILE, SAMPLE } from "../../../target-file/env-text.ts";
+import { assignmentsIn, ENV_FILE, SAMPLE } from "../../../target-file/text/env-text.ts";
 
 export interface Assignment {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { TEST_SECRET } from "../../../detect/test-values.ts";
-import { assignmentsIn } from "../../../target-file/env-text.ts";
+import { assignmentsIn } from "../../../target-file/text/env-text.ts";
 import { variablesFor } from "./variables.ts";
 
 test.each([

@@ -3,7 +3,7 @@
 import { parseAllDocuments } from "yaml";
 import { leavesIn } from "../../../detect/sample.ts";
 import type { ProjectFiles, SourceFile } from "../../../detect/source/project-files.ts";
-import { assignmentsIn } from "../../../target-file/env-text.ts";
+import { assignmentsIn } from "../../../target-file/text/env-text.ts";
 import type { Assignment } from "../settings/env-files.ts";
 
 interface Setting {

@@ -3,7 +3,7 @@ import { grouped } from "../../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../../model/run/footprint.ts";
 import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../../../model/run/related.ts";
 import { isKeyless } from "../../../model/target/related.ts";
-import { keyQuestion } from "../../evidence/key-question.ts";
+import { keyQuestion } from "../../evidence/calls/key-question.ts";
 import { routeFootprints, routeObstacles, routeQuestions } from "../restored/route-notes.ts";
 import { routeTallies } from "../restored/route-tallies.ts";
 import { notesOn, openIn } from "./keyless-open.ts";

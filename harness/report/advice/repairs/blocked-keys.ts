@@ -1,5 +1,5 @@
 /** Repairs for a key whose retries never succeed. */
-import { claimText } from "../../../judge/evidence/claim-words.ts";
+import { claimText } from "../../../judge/evidence/keys/claim-words.ts";
 import {
   isConflict,
   isMarkedReplay,
@@ -7,7 +7,7 @@ import {
   isRejected,
   isServerError,
   name,
-} from "../../../judge/evidence/responses.ts";
+} from "../../../judge/evidence/responses/responses.ts";
 import { apart, isBefore, isInvalid, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import { faultWords, isDuring } from "../faults.ts";

@@ -1,6 +1,6 @@
 /** Repairs for calls to dependencies. */
 import { counted } from "../../../core/counted.ts";
-import { name } from "../../../judge/evidence/responses.ts";
+import { name } from "../../../judge/evidence/responses/responses.ts";
 import { type CallFinding, findingOf } from "../../../judge/ledger/call-findings.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { keyOf, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";

@@ -1,5 +1,5 @@
 /** The repairs for a duplicate that loses a race, and gets an error for that. */
-import { isConflict, isRejected, isServerError, name } from "../../../judge/evidence/responses.ts";
+import { isConflict, isRejected, isServerError, name } from "../../../judge/evidence/responses/responses.ts";
 import { hasUnknownOutcome, isSameRequest, overlap, statusOf } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { committedByLoser, uniqueViolationOf } from "../key-steps.ts";

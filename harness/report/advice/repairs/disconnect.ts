@@ -1,5 +1,5 @@
 /** The repair for work that is repeated although only the client's connection failed. */
-import { name } from "../../../judge/evidence/responses.ts";
+import { name } from "../../../judge/evidence/responses/responses.ts";
 import { effectsFact, repeatedAfterFailure } from "../executions.ts";
 import type { Repair } from "../repair.ts";
 

@@ -1,9 +1,9 @@
 /** Repairs for a retry that executes again after the first request has succeeded. */
 
 import { counted } from "../../../core/counted.ts";
-import { isSuccess, name } from "../../../judge/evidence/responses.ts";
+import { isSuccess, name } from "../../../judge/evidence/responses/responses.ts";
 import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
-import { addedHeaders } from "../../request-difference.ts";
+import { addedHeaders } from "../../failures/request-difference.ts";
 import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
 import { effectsFact, executions, type Pair, repeatedAfterSuccess } from "../executions.ts";
 import { isFineWithout } from "../experiment.ts";

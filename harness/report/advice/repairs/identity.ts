@@ -1,9 +1,9 @@
 /** Repairs for a service that treats different requests as the same, or the same request as different ones. */
-import { mainWritesOf } from "../../../judge/evidence/calls-of.ts";
-import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses.ts";
+import { mainWritesOf } from "../../../judge/evidence/calls/calls-of.ts";
+import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses/responses.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
-import { changedFields, isRounded } from "../../request-difference.ts";
+import { changedFields, isRounded } from "../../failures/request-difference.ts";
 import { isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
 import type { Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";

@@ -1,9 +1,15 @@
 /** Repairs for an effect that is duplicated or lost when a request fails halfway. */
 
-import { hasResponse, isMarkedReplay, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
+import {
+  hasResponse,
+  isMarkedReplay,
+  isMismatch,
+  isRejected,
+  name,
+} from "../../../judge/evidence/responses/responses.ts";
 import { isWorkFault } from "../../../model/run/work.ts";
 import { isFile } from "../../../model/run/writes.ts";
-import { withTrueVictim } from "../../fault-words.ts";
+import { withTrueVictim } from "../../failures/fault-words.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";

@@ -1,7 +1,7 @@
 /** The repairs for actions without a key. The trials of the group are their experiment. */
 import { counted } from "../../../core/counted.ts";
 import type { RelatedEntry } from "../../../judge/ledger/related-entries.ts";
-import { hasSucceeded, symptomOf } from "../../keyless-symptom.ts";
+import { hasSucceeded, symptomOf } from "../../failures/keyless-symptom.ts";
 import { overlap } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { blindGuardOf } from "../key-steps.ts";

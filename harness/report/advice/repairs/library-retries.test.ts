@@ -5,7 +5,7 @@ import { judge } from "../../../judge/judge.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
 import { historyOf } from "../../../recording/history-builder.ts";
 import { reportOf } from "../../make-report.ts";
-import { toldCauses } from "../../reporters/told-causes.ts";
+import { toldCauses } from "../../reporters/failures/told-causes.ts";
 
 function step(at: number, text: string, result = "ok"): TracedStatement {
   const session = { replica: 0, connection: 0, transaction: 1 };

@@ -1,5 +1,5 @@
 /** Repairs for a failure of a store that the service, or a library in it, retries by itself. */
-import { name } from "../../../judge/evidence/responses.ts";
+import { name } from "../../../judge/evidence/responses/responses.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
 import { REDIS_TABLE } from "../../../model/run/writes.ts";
 import { faultWords, isDuring } from "../faults.ts";

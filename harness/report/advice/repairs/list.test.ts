@@ -2,8 +2,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../../api/package.ts";
-import { zooTargets } from "../../../api/targets.ts";
-import { killMatrix, type ZooResult, zooVerdict } from "../../kill-matrix.ts";
+import { zooTargets } from "../../../api/target/targets.ts";
+import { killMatrix, type ZooResult, zooVerdict } from "../../matrix/kill-matrix.ts";
 import { allRepairs } from "./list.ts";
 
 const ids = allRepairs.map(({ id }) => id);

@@ -1,7 +1,7 @@
 /** The repair for work that is repeated while the service has more requests than it can serve. */
 import { counted } from "../../../core/counted.ts";
 import { oncePerHistory } from "../../../judge/evidence/once.ts";
-import { isServerError, name } from "../../../judge/evidence/responses.ts";
+import { isServerError, name } from "../../../judge/evidence/responses/responses.ts";
 import { isShed, isUnderLoad } from "../../../model/run/shed-load.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";

@@ -1,9 +1,9 @@
 /** Repairs for calls to a payment provider. */
 
 import { counted } from "../../../core/counted.ts";
-import { callsOf, chargeCountOf } from "../../../judge/evidence/calls-of.ts";
-import { hasOvercomeDecline } from "../../../judge/evidence/declines.ts";
-import { isRejected, name } from "../../../judge/evidence/responses.ts";
+import { callsOf, chargeCountOf } from "../../../judge/evidence/calls/calls-of.ts";
+import { hasOvercomeDecline } from "../../../judge/evidence/calls/declines.ts";
+import { isRejected, name } from "../../../judge/evidence/responses/responses.ts";
 import { finalThrottles } from "../../../judge/ledger/call-throttles.ts";
 import { resultWordOf, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";

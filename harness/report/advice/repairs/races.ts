@@ -1,5 +1,5 @@
 /** Repairs for duplicates that take effect concurrently. */
-import { isServerError, name } from "../../../judge/evidence/responses.ts";
+import { isServerError, name } from "../../../judge/evidence/responses/responses.ts";
 import type { FaultWindow } from "../../../model/run/history.ts";
 import { apart, bodyOf, CREDENTIAL_SCENARIO, hasUnknownOutcome, isBefore, overlap } from "../attempts.ts";
 import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, raced } from "../executions.ts";

@@ -1,5 +1,5 @@
-import { callsOf } from "../../../judge/evidence/calls-of.ts";
-import { isRejected, name } from "../../../judge/evidence/responses.ts";
+import { callsOf } from "../../../judge/evidence/calls/calls-of.ts";
+import { isRejected, name } from "../../../judge/evidence/responses/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, isInvalid } from "../attempts.ts";
 import { faultWords } from "../faults.ts";

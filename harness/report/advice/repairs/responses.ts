@@ -1,5 +1,5 @@
 /** Repairs for a retry that gets a wrong response, although the operation took effect once. */
-import { isConflict, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
+import { isConflict, isMismatch, isRejected, name } from "../../../judge/evidence/responses/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { bodyOf, isBefore, isSameRequest, isSameResponse, overlap, statusOf } from "../attempts.ts";
 import { effectsFact, type Pair } from "../executions.ts";

@@ -1,6 +1,6 @@
 /** Repairs for a service that confuses keys which look alike. */
-import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses.ts";
-import { keysAlike, type Likeness } from "../../keys-alike.ts";
+import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses/responses.ts";
+import { keysAlike, type Likeness } from "../../failures/keys-alike.ts";
 import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";

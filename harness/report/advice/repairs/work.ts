@@ -1,6 +1,6 @@
 /** Repairs for the work after a response. One request started that work, so its key plays no part. */
-import { callsOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
-import { endpointOf, name } from "../../../judge/evidence/responses.ts";
+import { callsOf, usualSiteOf } from "../../../judge/evidence/calls/calls-of.ts";
+import { endpointOf, name } from "../../../judge/evidence/responses/responses.ts";
 import { isPattern } from "../../../model/run/writes.ts";
 import { isBefore } from "../attempts.ts";
 import { faultWords } from "../faults.ts";

@@ -1,11 +1,11 @@
 /** What was checked, what was not, and what would add it. Folded, since most readers come for the failure. */
 
 import type { VNode } from "preact";
+import { isKeylessRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { isKeylessRun } from "../../report-parts.ts";
 import { counted } from "../counted.ts";
+import { sentence, toldCauses } from "../failures/told-causes.ts";
 import { proofOfRun } from "../proof-table.ts";
-import { sentence, toldCauses } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Remarks } from "./coverage.tsx";
 import { Proof } from "./proof.tsx";

@@ -1,7 +1,7 @@
 /** report.html for a client: each cause with its requests and its repair, and then all that was checked. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { plainHeadline, type ToldCause, toldCauses } from "../told-causes.ts";
+import { plainHeadline, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { documentOf } from "./document.tsx";
 import { readable } from "./readable.ts";
 import { Scrollable } from "./scrollable.tsx";

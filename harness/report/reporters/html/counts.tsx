@@ -1,12 +1,12 @@
 /** Shows the promised number of effects beside the number that was found. */
 
 import type { VNode } from "preact";
+import type { Story, StoryEffect } from "../../failures/story.ts";
 import type { ReportedViolation } from "../../report.ts";
-import type { Story, StoryEffect } from "../../story.ts";
 import { counted } from "../counted.ts";
+import { promisedFound } from "./failures/promised-found.ts";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf, storedOf } from "./nouns.ts";
-import { promisedFound } from "./promised-found.ts";
 
 /** A reader could not count more diamonds at a glance. */
 const MARKS_MAX = 5;

@@ -2,13 +2,13 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { gapsOf } from "../gaps.ts";
-import { knownLines } from "../known-text.ts";
-import { nextSteps } from "../next-steps.ts";
+import { knownLines } from "../failures/known-text.ts";
+import { sentence } from "../failures/told-causes.ts";
+import { gapsOf } from "../gaps/gaps.ts";
+import { nextSteps } from "../gaps/next-steps.ts";
+import { skipCountLines } from "../gaps/skip-counts.ts";
 import { partsLines } from "../parts-text.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
-import { skipCountLines } from "../skip-counts.ts";
-import { sentence } from "../told-causes.ts";
 
 export function Coverage({ report }: { report: Report }): VNode {
   const { inconclusive, unchecked, inapplicable } = gapsOf(report);

@@ -1,8 +1,8 @@
 /** Which run this report is about, and the command that repeats it. */
 
 import type { VNode } from "preact";
+import { isKeylessRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { isKeylessRun } from "../../report-parts.ts";
 
 export function Footer({ report }: { report: Report }): VNode {
   const { target, startedAt, durationMs, attempts, seed, contract, command, version } = report;

@@ -1,13 +1,13 @@
 /** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
 
 import { blockedText } from "../../../core/span-text.ts";
+import { changedFields } from "../../failures/request-difference.ts";
+import type { InvariantId, Story } from "../../failures/story.ts";
 import { measureOf } from "../../older-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { routeHeadline } from "../../reported-route.ts";
-import { changedFields } from "../../request-difference.ts";
-import type { InvariantId, Story } from "../../story.ts";
-import { keylessWords } from "../keyless-words.ts";
-import { callHeadline } from "./call-words.ts";
+import { keylessWords } from "../failures/keyless-words.ts";
+import { callHeadline } from "./failures/call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
 /** Null: the symptom of the trial decides. */

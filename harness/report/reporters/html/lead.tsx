@@ -1,8 +1,8 @@
 /** The sentences below the headline: what the clients did, what they got, and which faults were injected. */
 import type { VNode } from "preact";
+import type { Story } from "../../failures/story.ts";
 import type { ReportedViolation } from "../../report.ts";
-import type { Story } from "../../story.ts";
-import { narrativeOf } from "./narrative.tsx";
+import { narrativeOf } from "./failures/narrative.tsx";
 import { capitalized } from "./words.ts";
 
 export function Lead({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {

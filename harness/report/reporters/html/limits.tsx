@@ -1,7 +1,7 @@
 /** Harm that happened and that the publisher documents. It does not fail the run, and users should know of it. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { limitText } from "../told-causes.ts";
+import { limitText } from "../failures/told-causes.ts";
 
 export function Limits({ report: { limits = [] } }: { report: Report }): VNode | null {
   if (limits.length === 0) return null;

@@ -5,8 +5,8 @@ import { answer, effect, HistorySketch } from "../../../dev/testing/history-buil
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import { historyOf } from "../../../recording/history-builder.ts";
+import { storiesOf } from "../../failures/make-story.ts";
 import { reportOf } from "../../make-report.ts";
-import { storiesOf } from "../../make-story.ts";
 import { documentOf } from "./document.tsx";
 import { htmlReport } from "./report-page.tsx";
 

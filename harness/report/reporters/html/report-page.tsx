@@ -1,11 +1,12 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
+
+import type { Story } from "../../failures/story.ts";
 import type { Report } from "../../report.ts";
-import type { Story } from "../../story.ts";
-import { shownFailure } from "../shown-failure.ts";
-import { toldCauses } from "../told-causes.ts";
-import { CauseSection } from "./cause-section.tsx";
+import { shownFailure } from "../failures/shown-failure.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 import { Checked } from "./checked.tsx";
 import { documentOf } from "./document.tsx";
+import { CauseSection } from "./failures/cause-section.tsx";
 import { Footer } from "./footer.tsx";
 import { headlineOf } from "./headline.ts";
 import { Limits } from "./limits.tsx";

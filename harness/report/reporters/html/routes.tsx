@@ -1,9 +1,9 @@
 /** The table of routes, with their notes. A route that failed links to its cause. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 import { routeRows } from "../route-rows.ts";
-import { MARKS } from "../terminal-style.ts";
-import { toldCauses } from "../told-causes.ts";
+import { MARKS } from "../terminal/terminal-style.ts";
 
 export function Routes({ report }: { report: Report }): VNode | null {
   const rows = routeRows(report);

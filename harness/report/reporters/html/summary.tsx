@@ -2,11 +2,11 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText } from "../reconciled-keys.ts";
 import { summaryRows } from "../summary-rows.ts";
-import { MARKS } from "../terminal-style.ts";
-import { sentence } from "../told-causes.ts";
+import { MARKS } from "../terminal/terminal-style.ts";
 
 export function Summary({ report }: { report: Report }): VNode | null {
   const rows = summaryRows(report);

@@ -3,8 +3,8 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { resultOf } from "../known-text.ts";
-import { toldCauses } from "../told-causes.ts";
+import { resultOf } from "../failures/known-text.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 
 const VERDICTS = { pass: "Passed", fail: "Failed", inconclusive: "Inconclusive", skip: "Nothing checked" };
 export const SHAPES = {

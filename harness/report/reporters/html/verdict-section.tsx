@@ -1,16 +1,16 @@
 /** The first screen of a run without a failure: what the run proves, and what it leaves open. */
 
 import type { VNode } from "preact";
+import { isJourneyRun, isKeylessRun, textsFromParts } from "../../parts/report-parts.ts";
+import { shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
-import { isJourneyRun, isKeylessRun, textsFromParts } from "../../report-parts.ts";
-import { shardFinding } from "../../shard-report.ts";
 import { counted } from "../counted.ts";
-import { scenariosRunText } from "../interleaving-text.ts";
+import { scenariosRunText } from "../failures/interleaving-text.ts";
+import { sentence } from "../failures/told-causes.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";
 import { routeCounts } from "../route-rows.ts";
-import { sentence } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Facts, Remarks } from "./coverage.tsx";
 import { Proof } from "./proof.tsx";

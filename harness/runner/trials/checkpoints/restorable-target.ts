@@ -1,7 +1,7 @@
 /** The running service with all that the run owns of it. It takes checkpoints, and restores them in place. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../../core/settle-all.ts";
-import type { LockWaits } from "../../../environment/lock-waits.ts";
+import type { LockWaits } from "../../../environment/databases/lock-waits.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { StoreState } from "../../../model/run/store-state.ts";
 import type { Stage } from "../../stage.ts";

@@ -1,7 +1,7 @@
 /** Runs the command of a journey once, and takes a checkpoint before and after each of its requests. */
 import { Failure } from "../../../core/fail.ts";
-import { exitInWords } from "../../../environment/exit-in-words.ts";
-import { endOfLog } from "../../../environment/likely-fix.ts";
+import { exitInWords } from "../../../environment/process/exit-in-words.ts";
+import { endOfLog } from "../../../environment/start/likely-fix.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";

@@ -1,0 +1,39 @@
+/** What `fuzz` and `explore` do with the groups of a target file and with Stripe's events: run their scenarios with a search. */
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { GroupSearch } from "../../model/run/trial-plan.ts";
+import { groupOutlinesOf } from "../../model/target/related.ts";
+import type { Target } from "../../model/target/target.ts";
+import { minimisesByDefault } from "../minimise/minimise.ts";
+import { type RunOptions, run } from "../run/engine.ts";
+import { loadScenarios } from "../scenarios.ts";
+import { scenariosOfPart } from "../target/part-scenarios.ts";
+
+/** The groups share what the start of the target leaves of `ms`. Each gets its first trials in any case. */
+export async function searchGroups(
+  target: Target,
+  { ms, ...search }: GroupSearch,
+  options: RunOptions,
+): Promise<Judgement> {
+  const endsAt = performance.now() + ms;
+  const { related = {}, operations } = target.file;
+  const declared = Object.keys(related).length;
+  const count = declared + (groupOutlinesOf(target.file).length > declared ? Object.keys(operations).length : 0);
+  let eachMs: number | undefined;
+  const searching = (scenario: Scenario): Scenario => ({
+    ...scenario,
+    plan(context) {
+      const plan = scenario.plan(context);
+      eachMs ??= Math.max(0, endsAt - performance.now()) / count;
+      const own = { ...search, ms: eachMs };
+      return "length" in plan ? plan.map((step) => (step.do === "related" ? { ...step, search: own } : step)) : plan;
+    },
+  });
+  return run(target, scenariosOfPart(target, await loadScenarios()).map(searching), invariants, {
+    ...options,
+    // Only its recipe can repeat a random trial.
+    minimises: minimisesByDefault,
+    skippedBy: "IDEMPROOF_NO_MINIMISE=1",
+  });
+}

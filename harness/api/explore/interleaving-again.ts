@@ -1,0 +1,71 @@
+/** Runs one interleaving again, several times in one run, and says how often the violation shows again. */
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { DescribedTarget } from "../../model/target/target.ts";
+import type { Repeat } from "../../report/replay.ts";
+import type { ReportedViolation } from "../../report/report.ts";
+import { orderOf } from "../../report/reported-interleaving.ts";
+import { type RunOptions, run } from "../run/engine.ts";
+
+type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;
+
+/** Limit for all repeats together. */
+const REPEATS_MS_MAX = 600_000;
+
+/** The target with its settings for interleavings: `explore.env` stops timers and waits. */
+export function forInterleavings(target: DescribedTarget): DescribedTarget {
+  const { start, explore } = target.file;
+  if (start === undefined || explore === undefined) return target;
+  return { ...target, file: { ...target.file, start: { ...start, env: { ...start.env, ...explore.env } } } };
+}
+
+/** One for each time that the interleaving was run, and the judgement of the run. */
+export async function runInterleavingAgain(
+  target: DescribedTarget,
+  scenario: Scenario,
+  violation: ReportedViolation & { readonly order: ReportedInterleaving },
+  times: number,
+  options: RunOptions,
+): Promise<{ readonly judgement: Judgement; readonly repeats: readonly Repeat[] }> {
+  const { endpoint, start, sides, moves } = violation.order;
+  const interleavings = {
+    switchesMax: null,
+    isWhole: true,
+    ms: REPEATS_MS_MAX,
+    only: { endpoint, start, sides, moves, times },
+  };
+  const size = { ...options.size, interleavings };
+  const judgement = await run(forInterleavings(target), [scenario], invariants, { ...options, size });
+  return { judgement, repeats: repeatsIn(judgement, violation) };
+}
+
+/** Why the interleaving was run less often than asked. */
+export function whyNotRun({ scenarios: [played], reasons }: Judgement): string {
+  const why = played?.history.explored[0]?.reason ?? played?.reasons[0] ?? reasons[0];
+  return `the interleaving could not be run: ${why ?? "the target file no longer has its operation or its lease"}`;
+}
+
+/** Did no repeat have the statements of the report? Then the same choices were made at other places. */
+export function hasOtherStatements({ scenarios: [played] }: Judgement, { steps }: ReportedInterleaving): boolean {
+  const interleavings = played?.history.interleavings ?? [];
+  return (
+    interleavings.length > 0 &&
+    !interleavings.some((order) => steps.every(({ text }, index) => order.steps[index]?.text === text))
+  );
+}
+
+function repeatsIn({ scenarios, reasons }: Judgement, { invariant }: ReportedViolation): readonly Repeat[] {
+  const [played] = scenarios;
+  if (played === undefined) return [];
+  const { history, findings } = played;
+  const verdict = findings.find((finding) => finding.invariant.id === invariant)?.verdict;
+  const violations = verdict?.result === "fail" ? verdict.violations : [];
+  const failed = new Map(violations.map((one) => [orderOf(history, one), one.message]));
+  const warning = reasons[0] ?? (verdict?.result === "inconclusive" ? verdict.reason : undefined);
+  return history.interleavings.map((order): Repeat => {
+    const because = failed.get(order);
+    if (because !== undefined) return { result: "failed", because };
+    return warning === undefined ? { result: "held" } : { result: "inconclusive", because: warning };
+  });
+}

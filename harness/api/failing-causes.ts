@@ -1,7 +1,0 @@
-/** The causes that fail a run, the first one first: no advice, and nothing that `--known` covers. */
-import type { Report } from "../report/report.ts";
-import { type ToldCause, toldCauses } from "../report/reporters/told-causes.ts";
-
-export function failingCauses(report: Report): readonly ToldCause[] {
-  return toldCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
-}

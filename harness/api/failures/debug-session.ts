@@ -1,0 +1,84 @@
+/** What `again --keep` plays of a failure, and which requests it leaves to a person. */
+
+import { GROUP_SCENARIOS } from "../../model/run/related.ts";
+import type { Scenario, Step } from "../../model/run/scenario.ts";
+import { recipeScenario } from "../../plan/recipe-scenario.ts";
+import type { ReportedRecipe } from "../../report/report.ts";
+import { dividedRecipe, type ManualStep } from "../../runner/debug-recipe.ts";
+import type { RecordedViolation } from "./recorded-violation.ts";
+
+export interface Session {
+  readonly scenario: Scenario;
+  readonly isPlayed: boolean;
+  readonly manual: readonly ManualStep[];
+  /** All steps of the recipe. Left out if the failure has no recipe. Then `scenario` is the one that found it. */
+  readonly recipe?: readonly Step[];
+  /** What the failure is, and what Idemproof has played of it. */
+  readonly before: readonly string[];
+  /** What the lines do. */
+  readonly words: readonly string[];
+}
+
+export function sessionOf(replay: RecordedViolation): Session {
+  const { report, violation, target, scenario, ofRecipe } = replay;
+  const recipe = report.causes?.find((cause) => cause.violation === violation.id)?.recipe;
+  const isQueued = Object.values(target.file.deliveries ?? {}).some(({ queue }) => queue !== undefined);
+  const { expected, actual, operation: endpoint = "" } = recipe?.failure ?? violation;
+  const failure = [`Expected: ${expected}`, `Found in the run: ${actual}`];
+  const expires = target.file.operations[endpoint]?.sign === undefined ? [] : [SIGNED];
+  if (recipe !== undefined) {
+    const ofGroup =
+      ofRecipe &&
+      (violation.route
+        ? journeySession(ofRecipe.scenario)
+        : groupSession(ofRecipe.scenario, violation.action !== undefined));
+    const session = ofGroup ?? (isQueued ? queuedSession(recipe) : recipeSession(recipe, expires));
+    const before = [`Recipe: ${recipe.words.join(", ")}`, ...failure, ...session.before];
+    return { ...session, before, recipe: recipe.steps as readonly Step[] };
+  }
+  const [caller = ""] = Object.keys(target.file.callers);
+  const attempt = { operation: "by-hand", endpoint, caller };
+  const isRelated = Object.values(GROUP_SCENARIOS).includes(scenario.id);
+  const canSend = !isQueued && !isRelated && endpoint in target.file.operations;
+  return {
+    ...{ scenario, isPlayed: true, manual: canSend ? [[attempt], [attempt]] : [] },
+    before: [...failure, `This failure has no recipe, so the whole scenario ${scenario.id} has run.`],
+    words: canSend
+      ? ["These lines send only a plain request and its retry, so they may not show the failure.", ...expires]
+      : [],
+  };
+}
+
+const SIGNED = "Their signature has the present time. If the service refuses it as too old, start again.";
+
+function recipeSession(recipe: ReportedRecipe, expires: readonly string[]): Session {
+  const { played, manual } = dividedRecipe(recipe.steps as readonly Step[]);
+  const isRace = manual.some((step) => "length" in step && step.length > 1);
+  const isPlayed = played.length > 0;
+  const words = [
+    isPlayed ? "These lines go on from there." : "These lines send the recipe. Their keys are new only the first time.",
+    ...(isRace
+      ? ["The requests must overlap. If they miss each other, use a breakpoint, or let Idemproof send them."]
+      : []),
+    ...expires,
+  ];
+  const before = isPlayed ? ["Idemproof has played the steps that curl cannot, such as a fault:"] : [];
+  return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed, manual, before, words };
+}
+
+function journeySession(scenario: Scenario): Session {
+  const before = ["Idemproof has recorded the journey, and played this trial:"];
+  return { scenario, isPlayed: true, manual: [], before, words: ["The stores are as the trial has left them."] };
+}
+
+function groupSession(scenario: Scenario, isKeyless: boolean): Session {
+  const recipe = isKeyless ? "This kind of recipe" : "A recipe of related messages";
+  const before = [`Idemproof has played it to its end. ${recipe} has no curl lines:`];
+  const words = ["Clean sequences with other objects run before and after the recipe. They are not shown."];
+  return { scenario, isPlayed: true, manual: [], before, words };
+}
+
+function queuedSession(recipe: ReportedRecipe): Session {
+  const before = ["Idemproof has played it to its end, because curl cannot publish to a queue:"];
+  return { scenario: recipeScenario(recipe), isPlayed: true, manual: [], before, words: [] };
+}

@@ -1,0 +1,145 @@
+/**
+ * Failures that are not repaired yet. The next run replaces its report directory, so the evidence of each failure is
+ * copied to `.idemproof/failures/<target>/`. `idemproof again` replays what is on the list there.
+ */
+
+import { randomUUID } from "node:crypto";
+import { constants } from "node:fs";
+import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { z } from "zod";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { ReportDirectory } from "../../recording/report-directory.ts";
+import type { Story } from "../../report/failures/story.ts";
+import type { Report } from "../../report/report.ts";
+import { shownFailure } from "../../report/reporters/failures/shown-failure.ts";
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { headlineOf } from "../../report/reporters/html/headline.ts";
+
+const ROOT = join(".idemproof", "failures");
+const LIST = "open.json";
+const FILES = ["history.ndjson", "report.json", "report.html"];
+/** A run holds the lock for milliseconds. Half a minute is enough on a busy machine. */
+const LOCK = { triesMax: 600, pauseMs: 50 };
+
+const openFailure = z.strictObject({
+  violation: z.string(),
+  invariant: z.string(),
+  message: z.string(),
+  /** As the report's first line. Left out by older releases. */
+  headline: z.string().optional(),
+  /** Its repair, or else its invariant and trigger. Left out by older releases. */
+  cause: z.string().optional(),
+  /** The copy's folder, beside the list. */
+  run: z.string(),
+});
+
+export type OpenFailure = z.output<typeof openFailure>;
+
+/** The failures of one target, and the folder of their list. */
+export interface FailureList {
+  readonly directory: string;
+  readonly failures: readonly OpenFailure[];
+}
+
+/** An error must not change the verdict of the run, so it is only a warning. */
+export async function keepFailures(report: Report, reports: string, stories: readonly Story[] = []): Promise<void> {
+  await keep(report, reports, stories).catch((error: unknown) => {
+    warn(`the failures were not kept for \`again\` (${messageOf(error)})`);
+  });
+}
+
+/** Copies the evidence of a failed run, and puts its causes on the list. A later run of the same cause replaces it. */
+async function keep(report: Report, reports: string, stories: readonly Story[]): Promise<void> {
+  const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
+  if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
+  const directory = join(ROOT, folderNameOf(report.target));
+  // Two runs can begin in the same millisecond.
+  const run = folderNameOf(`${report.startedAt}-${randomUUID().slice(0, 8)}`);
+  await mkdir(join(directory, run), { recursive: true });
+  await Promise.all(
+    FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
+  );
+  const found = causes.map((cause) => {
+    const { id, invariant, message, advice, trigger, route } = cause.lead;
+    const ofRoute = route && `${route.name} ${route.disturbance} ${route.places[0]} ${advice?.id}`;
+    const headline = headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === id) ?? null);
+    return {
+      violation: id,
+      invariant,
+      message,
+      headline,
+      cause: ofRoute ?? advice?.id ?? `${invariant} ${trigger}`,
+      run,
+    };
+  });
+  await using _ = await lock(directory);
+  const before = await listIn(directory);
+  const failures = [...found, ...before.filter((old) => !found.some((one) => replaces(one, old)))];
+  await writeList(directory, failures);
+  // Newer evidence of the same failures replaces the older one, or the folder would grow with every run.
+  const replaced = before.filter((one) => failures.every((other) => other.run !== one.run));
+  await Promise.all(replaced.map((one) => rm(join(directory, one.run), { recursive: true, force: true })));
+}
+
+function replaces(one: OpenFailure, old: OpenFailure): boolean {
+  return old.cause === undefined ? one.invariant === old.invariant : one.cause === old.cause;
+}
+
+/** Of all targets that have any. */
+export async function openFailures(): Promise<readonly FailureList[]> {
+  const names = await readdir(ROOT).catch((): string[] => []);
+  const lists = await Promise.all(
+    names.sort().map(async (name) => {
+      const directory = join(ROOT, name);
+      return { directory, failures: await listIn(directory) };
+    }),
+  );
+  return lists.filter(({ failures }) => failures.length > 0);
+}
+
+/** Takes a failure off the list. Its files stay. */
+export async function closeFailure(directory: string, { violation, run }: OpenFailure): Promise<void> {
+  await using _ = await lock(directory);
+  const left = (await listIn(directory)).filter((one) => one.violation !== violation || one.run !== run);
+  await writeList(directory, left);
+}
+
+/** Runs that end together change the list in turn. Otherwise one would drop the entries of the other. */
+async function lock(directory: string): Promise<AsyncDisposable> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await ReportDirectory.claim(directory);
+    } catch (error) {
+      // A failure with a cause comes from the file system, and waiting does not help.
+      const isTaken = error instanceof Failure && error.cause === undefined;
+      if (!isTaken || tries === LOCK.triesMax) throw error;
+      await sleep(LOCK.pauseMs);
+    }
+  }
+}
+
+async function listIn(directory: string): Promise<readonly OpenFailure[]> {
+  const path = join(directory, LIST);
+  const text = await readFile(path, "utf8").catch(() => "[]");
+  try {
+    return z.array(openFailure).parse(JSON.parse(text));
+  } catch (error) {
+    const advice = "Remove the file to begin a new list";
+    throw new Failure("usage", `${path}: found no list of failures (${messageOf(error)}). ${advice}`, { cause: error });
+  }
+}
+
+/** Another run may read the list at the same moment, and must not find half of it. */
+async function writeList(directory: string, failures: readonly OpenFailure[]): Promise<void> {
+  const draft = join(directory, `${LIST}.${process.pid}`);
+  await writeFile(draft, `${JSON.stringify(failures, null, 2)}\n`);
+  await rename(draft, join(directory, LIST));
+}
+
+/** The name of a target may contain anything. */
+function folderNameOf(name: string): string {
+  return name.replace(/[^\w-]+/g, "-").slice(0, 80) || "target";
+}

@@ -1,0 +1,107 @@
+/** What a replay runs: a violation in a report, with the scenario, the target, and the settings of its run. */
+
+import { dirname, join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { trialIn } from "../../model/run/recipe.ts";
+import { isDescribedAsIn, type ReplaySettings } from "../../model/run/replay-settings.ts";
+import type { Scenario, Step } from "../../model/run/scenario.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { DescribedTarget } from "../../model/target/target.ts";
+import { batchScenario } from "../../plan/sequence-batch.ts";
+import { splitId } from "../../report/parts/report-parts.ts";
+import type { Report, ReportedViolation } from "../../report/report.ts";
+import { version } from "../package.ts";
+import { readReport, violationIn } from "../reports/report-file.ts";
+import { loadScenarios } from "../scenarios.ts";
+import { withRouteChoice } from "../target/route-selection.ts";
+import { type GivenAgain, targetAgain } from "../target/target-source.ts";
+
+export interface RecordedViolation {
+  readonly report: Report;
+  readonly recipe: ReplaySettings;
+  readonly violation: ReportedViolation;
+  readonly scenario: Scenario;
+  /** For a failure of a group that has a recipe: the same scenario, with only that recipe as its plan. */
+  readonly ofRecipe?: GroupRecipe;
+  readonly target: DescribedTarget;
+  /** Why the plans may differ from those of the run. */
+  readonly notes: readonly string[];
+}
+
+export interface GroupRecipe {
+  readonly scenario: Scenario;
+  readonly steps: readonly Step[];
+  readonly trial: TrialPlan;
+  readonly words: readonly string[];
+}
+
+/** Throws a `usage` failure when this version cannot run the same plans again. */
+export async function recordedViolation(given: string, named: string, again: GivenAgain): Promise<RecordedViolation> {
+  // The page of a run with several parts puts the folder of a part before the id.
+  const [folder, id] = splitId(named);
+  const path = folder === "" ? given : join(dirname(given), folder, "report.json");
+  const report = await readReport(path);
+  const violation = violationIn(report, path, id);
+  const { recipe } = report;
+  if (report.starts !== undefined) {
+    throw new Failure("usage", `${path}: found the report of a client. Run it again with: ${report.command}`);
+  }
+  if (recipe === null) {
+    throw new Failure(
+      "usage",
+      `${path}: the report has no settings for a replay. Run the scenario again with the command that the report shows`,
+    );
+  }
+  const scenario = violation.sequence
+    ? batchScenario(violation.scenario, { purpose: "replay", sequences: violation.sequence.batch })
+    : (await loadScenarios()).find((one) => one.id === violation.scenario);
+  if (scenario === undefined || !invariants.some((invariant) => invariant.id === violation.invariant)) {
+    const what = scenario === undefined ? `scenario ${violation.scenario}` : `invariant ${violation.invariant}`;
+    throw new Failure("usage", `${path}: idemproof ${version} has no ${what}; the report is from ${report.version}`);
+  }
+  const target = await targetAgain(recipe.source, again);
+  const notes = [...versionNotes(report), ...changeNotes(recipe, target, violation)];
+  if (!target.isRelated) return { report, recipe, violation, scenario, target, notes };
+  // An interleaving of a group cannot be judged without its clean trials.
+  const { order: _, ...whole } = violation;
+  const ofRecipe = groupRecipeOf(report, id, scenario);
+  const { route } = violation;
+  const narrowed = route ? withRouteChoice(scenario, { routes: [route.name, ...route.partners] }) : scenario;
+  return { report, recipe, violation: whole, scenario: narrowed, target, notes, ...(ofRecipe && { ofRecipe }) };
+}
+
+function groupRecipeOf({ causes }: Report, id: string, scenario: Scenario): GroupRecipe | undefined {
+  const recipe = causes?.find(({ violation }) => violation === id)?.recipe;
+  const steps = (recipe?.steps ?? []) as readonly Step[];
+  const trial = trialIn(steps);
+  return recipe && trial && { scenario: { ...scenario, plan: () => steps }, steps, trial, words: recipe.words };
+}
+
+function versionNotes(report: Report): readonly string[] {
+  if (report.version === version) return [];
+  return [`the report is from idemproof ${report.version}, this is ${version}: the requests may differ`];
+}
+
+/** A changed target is refused, since the replay would seem to prove something about the run that was reported. */
+function changeNotes(
+  recipe: ReplaySettings,
+  target: DescribedTarget,
+  { repeat }: ReportedViolation,
+): readonly string[] {
+  if (isDescribedAsIn(recipe, target)) return [];
+  const { source, digestCovers } = recipe;
+  const file = source.kind === "file" ? `the target file ${source.path ?? "of the reference"}` : null;
+  // The first release also hashed defaults, so a default that was added since then looks like a change.
+  if (digestCovers === undefined) {
+    return [
+      `${file ?? "the target"} has changed since the run, or this version reads it differently: the requests may differ`,
+    ];
+  }
+  const [what, remedy] =
+    file === null ? ["what --url, --body, and --header describe", "Give them as in the run"] : [file, "Restore it"];
+  throw new Failure(
+    "usage",
+    `${what} has changed since the run, so the same seed would send other requests. ${remedy}, or run the scenario against the target as it is now:\n  ${repeat}`,
+  );
+}

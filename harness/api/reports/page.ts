@@ -1,0 +1,29 @@
+/** Makes report.html from a judgement and its history. */
+import type { Judgement } from "../../judge/judge.ts";
+import { recordedPlaces } from "../../recording/recorded-places.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
+import type { Story } from "../../report/failures/story.ts";
+import type { Report } from "../../report/report.ts";
+import { clientPage } from "../../report/reporters/html/client-page.tsx";
+import { htmlReport } from "../../report/reporters/html/report-page.tsx";
+
+/** `history`: the file that was judged. For a client, `judgement` is null. */
+export async function pageOf(report: Report, judgement: Judgement | null, history: string): Promise<string> {
+  if (judgement === null) return clientPage(report);
+  return htmlReport(report, await withPlaces(storiesOf(judgement, report), history));
+}
+
+/** Adds the lines of the history and all response headers to each request. */
+export async function withPlaces(stories: readonly Story[], history: string): Promise<readonly Story[]> {
+  const ids = new Set(stories.flatMap(({ requests }) => requests.map(({ id }) => id)));
+  const places = await recordedPlaces(history, ids);
+  return stories.map((story) => ({
+    ...story,
+    requests: story.requests.map((request) => {
+      const place = places.get(request.id);
+      if (place === undefined) return request;
+      const lines = [place.invokedLine, place.completedLine].filter((line) => line !== null);
+      return { ...request, lines, answer: { ...request.answer, headers: place.headers } };
+    }),
+  }));
+}

@@ -1,0 +1,88 @@
+/** Reads the report.json of an earlier run, and finds a violation in it. */
+
+import { readFile, stat } from "node:fs/promises";
+import { z } from "zod";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { parseJson } from "../../core/json.ts";
+import { type KnownFile, knownFileSchema } from "../../report/known-file.ts";
+import { upToDate } from "../../report/older-report.ts";
+import { type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
+import { isMap } from "../../target-file/file-value.ts";
+import { editedJson } from "../../target-file/text/json-file.ts";
+
+/** A report lists only a few violations of each invariant, so a larger file is something else. */
+export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
+const FORMAT = reportSchema.shape.format.value;
+
+export async function readReport(path: string): Promise<Report> {
+  return reportIn(path, jsonIn(path, await textOf(path)));
+}
+
+/** Reads a file for `--known`: a whole report, or the short form. */
+export async function readKnown(path: string): Promise<Report | KnownFile> {
+  const text = await textOf(path);
+  const value = parseJson(text);
+  const isShort = isMap(value) ? "failures" in value : value === undefined && /"failures"\s*:/.test(text);
+  if (!isShort) return reportIn(path, jsonIn(path, text));
+  const file = editedJson(text, knownFileSchema);
+  if ("value" in file) return file.value;
+  const advice = "Correct it, or write the file again with `idemproof known <report.json>`";
+  throw new Failure("usage", `${path}:${file.mistakes[0]}\n${advice}`);
+}
+
+function reportIn(path: string, value: unknown): Report {
+  const format = z.looseObject({ format: z.number(), verdict: z.string() }).safeParse(value);
+  if (!format.success) throw notAReport(path, "found valid JSON that is not a report of idemproof");
+  if (format.data.format !== FORMAT) {
+    throw new Failure(
+      "usage",
+      `${path}: found a report of format ${format.data.format}, expected format ${FORMAT}. Replay it with the version of idemproof that wrote it`,
+    );
+  }
+  const report = reportSchema.safeParse(value);
+  if (report.success) return upToDate(report.data);
+  const [issue] = report.error.issues;
+  throw new Failure(
+    "usage",
+    `${path}: found a report that this version of idemproof cannot read (${issue?.path.join(".")}: ${issue?.message}). Replay it with the version that wrote it`,
+  );
+}
+
+/** Throws a `usage` failure that lists the ids in the report. */
+export function violationIn({ invariants }: Report, path: string, id: string): ReportedViolation {
+  const violations = invariants.flatMap((invariant) => invariant.violations);
+  const found = violations.find((violation) => violation.id === id);
+  if (found !== undefined) return found;
+  if (violations.length === 0) {
+    throw new Failure("usage", `${path}: found no violations, expected the report of a run that failed`);
+  }
+  const known = violations.map((violation) => `${violation.id}  in ${violation.scenario}`);
+  throw new Failure("usage", `${path}: found no violation ${id}, expected one of\n  ${known.join("\n  ")}`);
+}
+
+async function textOf(path: string): Promise<string> {
+  try {
+    const { size } = await stat(path);
+    if (size <= REPORT_BYTES_MAX) return decoded(await readFile(path));
+  } catch (error) {
+    throw new Failure("usage", `${path}: the report cannot be read (${messageOf(error)})`, { cause: error });
+  }
+  throw notAReport(path, `found more than ${REPORT_BYTES_MAX} bytes`);
+}
+
+/** Drops a byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`. */
+export function decoded(bytes: Buffer): string {
+  return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
+}
+
+function jsonIn(path: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw notAReport(path, "found a file that is not JSON", error);
+  }
+}
+
+function notAReport(path: string, found: string, cause?: unknown): Failure {
+  return new Failure("usage", `${path}: ${found}, expected a report.json that a run has written`, { cause });
+}

@@ -1,0 +1,47 @@
+/** Writes the reports of a run into its folder. For a client, `judgement` is null. */
+import { mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { Report } from "../../report/report.ts";
+import { jsonReport } from "../../report/reporters/json.ts";
+import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+
+export const PAGE = "report.html";
+
+/** `history`: the file that was judged. */
+export async function saveReports(
+  report: Report,
+  judgement: Judgement | null,
+  directory: string,
+  history = join(directory, "history.ndjson"),
+): Promise<void> {
+  // Loading their libraries takes as long as a whole short command, and most commands write no report.
+  const { pageOf } = await import("./page.ts");
+  await saveReportsWith(report, directory, await pageOf(report, judgement, history));
+}
+
+export async function saveReportsWith(
+  report: Report,
+  directory: string,
+  page: string,
+  json = jsonReport(report),
+): Promise<void> {
+  const { junitReport } = await import("../../report/reporters/junit.ts");
+  await writeReportFiles(directory, {
+    "report.json": json,
+    "junit.xml": junitReport(report),
+    "report.md": markdownReport(report),
+    [PAGE]: page,
+  });
+}
+
+/** `files` are texts by their names. */
+export async function writeReportFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true });
+    await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(directory, name), text)));
+  } catch (error) {
+    throw new Failure("usage", `the reports cannot be written to ${directory} (${messageOf(error)})`, { cause: error });
+  }
+}

@@ -1,0 +1,69 @@
+/** Writes what a run has seen into the snapshots of its journeys: for `init`, and for `--update-routes`. */
+import { mkdir, writeFile } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { counted } from "../../core/counted.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { routeQuestions } from "../../judge/trials/restored/route-notes.ts";
+import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
+import { plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { snapshotTextAt } from "../../target-file/route-snapshot.ts";
+import { type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
+import { shownPath } from "./shown-path.ts";
+
+export function routeGroupsOf({ history }: Judgement): readonly RestoredGroup[] {
+  const all = history.scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
+  // An inconclusive scenario may have run twice.
+  return [...new Map(all.map((one) => [one.name, one])).values()];
+}
+
+/** Resolves to lines for the user. `isComplete`: the journeys have no other routes than those of `groups`. */
+export async function saveSnapshots(
+  { file, directory }: Target,
+  groups: readonly RestoredGroup[],
+  isComplete: boolean,
+): Promise<readonly string[]> {
+  const lines: string[] = [];
+  for (const [name, journey] of Object.entries(file.journeys ?? {})) {
+    const path = resolve(directory, snapshotNameOf(name, journey));
+    const own = groups.filter(({ restored }) => restored.journey === name);
+    const seen = [...grouped(own, ({ restored }) => plainRoute(restored.route)).values()].map(seenRouteOf);
+    const old = snapshotTextAt(path);
+    const text = updatedSnapshot(old, seen, isComplete && own.length > 0);
+    if (text !== old) await write(path, text);
+    const { length } = seen.filter(({ effects }) => effects.length > 0);
+    const unsafe = new Set(own.flatMap(({ restored }) => (restored.wasSafe ? restored.route : [])));
+    lines.push(
+      text === old
+        ? `${shownPath(path)} is unchanged`
+        : `wrote ${shownPath(path)} with what a repeat does on ${counted(length, "route")}: review and commit it`,
+      ...[...unsafe].map(
+        (route) =>
+          `${route} was safe and now runs again, so its line stays. If you intend that, write \`allowed\` there`,
+      ),
+    );
+  }
+  return lines;
+}
+
+function seenRouteOf(ways: readonly [RestoredGroup, ...RestoredGroup[]]): SeenRoute {
+  const effects = ways.flatMap(({ restored }) => restored.repeat?.effect ?? []);
+  return {
+    route: withoutEnvironment(ways[0].restored.route),
+    effects: effects.length === ways.length ? effects : [],
+    remark: ways.flatMap(routeQuestions).length > 0 ? "needs your answer: once or allowed" : undefined,
+  };
+}
+
+async function write(path: string, text: string): Promise<void> {
+  try {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, text);
+  } catch (error) {
+    const fix = "name another file in `snapshot` of the journey";
+    throw new Failure("usage", `${shownPath(path)} cannot be written (${messageOf(error)}): ${fix}`, { cause: error });
+  }
+}

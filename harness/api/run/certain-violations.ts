@@ -1,0 +1,78 @@
+/**
+ * Says from when a violation in a finished scenario is certain. Until then the rest of the run could take it back: an
+ * effect may still arrive, and later requests may show a used-up quota, a dead connection, or a slow machine.
+ */
+
+import { hasResponse, isServerError, isSuccess } from "../../judge/evidence/responses/responses.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import { siteOf } from "../../model/run/outbound.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import { OF_GROUND_TRUTH } from "../../model/run/violation-kind.ts";
+import type { Micros } from "../../model/target/operation.ts";
+
+export interface Circumstances {
+  /** The target writes effects after its response, so a queue can delay them for any time. */
+  readonly hasLateEffects: boolean;
+  /** A client of the scenario still retries in the background. */
+  readonly isRetrying: boolean;
+}
+
+/**
+ * A time: it is certain if a reading that begins then still shows it. `open`: later requests decide. `never`: only the
+ * end of the run does.
+ */
+export type CertainFrom = Micros | "open" | "never";
+
+export function certainFrom(history: History, violation: Violation, circumstances: Circumstances): CertainFrom {
+  const { harm, kind, call } = violation;
+  const { limits = [], endpoints } = history.run;
+  if (call !== undefined && !isAwaited(history, siteOf(call))) return "never";
+  if (kind === "never-refunded") return "never";
+  // The target may refund a second charge.
+  if (harm === "twice") return kind === "extra-charge" ? settledAt(history) : 0;
+  // Jobs are followed at the end, and a documented limit also covers the broken promises that follow from its harm.
+  if (Object.values(endpoints).some(({ pending }) => pending) || (harm === undefined && limits.length > 0))
+    return "never";
+  const isOfGroundTruth = harm === "lost" || OF_GROUND_TRUTH.includes(kind);
+  if (isOfGroundTruth && circumstances.hasLateEffects) return "never";
+  const ids = new Set(violation.attempts);
+  const failed = history.attempts.filter((one) => ids.has(one.attempt.id) && !isSuccess(history, one));
+  if (failed.some(({ outcome }) => outcome.kind === "indeterminate" && outcome.reason === "timeout")) return "never";
+  if (circumstances.isRetrying || !worksAgain(history, failed)) return "open";
+  return isOfGroundTruth ? settledAt(history) : 0;
+}
+
+/** The calls of a background job get their operations only at the end. */
+function isAwaited({ outbound }: History, site: string): boolean {
+  return Object.values(outbound?.footprints ?? {})
+    .flat()
+    .some((one) => one.isAwaited && siteOf(one) === site);
+}
+
+/** As long after the scenario as the last reading of a run waits. After a fault, the target also gets its lease. */
+function settledAt({ operations, faults, contract: { leaseMs }, run }: History): Micros {
+  const lastAt = operations.reduce((last, one) => Math.max(last, one.lastAt), 0);
+  const slowMs = Math.max(0, ...Object.values(run.endpoints).map((one) => one.slowMs ?? 0));
+  const repairMs = faults.length > 0 && leaseMs !== "undocumented" ? leaseMs : 0;
+  return lastAt + 1000 * (Math.max(EFFECT_WITHIN_MS, repairMs) + slowMs);
+}
+
+/** After these attempts, new operations succeeded on their endpoints, and on the replicas that gave server errors. */
+function worksAgain(history: History, attempts: readonly Recorded[]): boolean {
+  const failed = attempts.filter(hasResponse);
+  if (failed.length === 0) return true;
+  const lastAt = failed.reduce((last, { completedAt }) => Math.max(last, completedAt), 0);
+  const fresh = history.environment
+    .filter(({ scenario }) => (scenario.finishedAt ?? Infinity) > lastAt)
+    .flatMap((later) =>
+      later.groups.flatMap(({ attempts: [first] }) =>
+        first !== undefined && first.invokedAt > lastAt && isSuccess(later, first) ? first.attempt : [],
+      ),
+    );
+  const endpoints = new Set(fresh.map(({ endpoint }) => endpoint));
+  const replicas = new Set(fresh.map(({ replica }) => replica));
+  return failed.every(
+    (one) => endpoints.has(one.attempt.endpoint) && (replicas.has(one.attempt.replica) || !isServerError(one)),
+  );
+}

@@ -1,0 +1,237 @@
+/**
+ * One run, from a target to its judged history: start the environments, calibrate, run every scenario, read
+ * the ground truth when the system is quiet, judge the history, minimise its failures, and stop everything.
+ */
+
+import { join } from "node:path";
+import { counted } from "../../core/counted.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { serversIn, urlOf } from "../../environment/backend.ts";
+import { watchWallClock } from "../../environment/machine/wall-clock.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { reviewTrial } from "../../judge/trials/restored/assessment.ts";
+import { questionedRepeat } from "../../judge/trials/restored/route-notes.ts";
+import type { Event, StageName } from "../../model/run/event.ts";
+import type { Invariant } from "../../model/run/invariant.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { ShardStart } from "../../model/run/shard.ts";
+import { redacted, secretsOf } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { EmptiedAtStart } from "../../probes/tables/emptied-tables.ts";
+import { Journal } from "../../recording/journal.ts";
+import { emptyOf, makeLogs, RUN_FILES } from "../../recording/report-directory.ts";
+import { calibrate } from "../../runner/calibration/calibrate.ts";
+import { endClients } from "../../runner/claims/last-retries.ts";
+import { type End, endingOf, watchLosses } from "../../runner/ending.ts";
+import { type Environments, openEnvironments, proxiesOf } from "../../runner/environments.ts";
+import { readGroundTruth } from "../../runner/last-reading.ts";
+import { watchMachine } from "../../runner/machine-watch.ts";
+import { runFactsOf } from "../../runner/run-facts.ts";
+import { manyListeners, runAll, type Stages } from "../../runner/running-order.ts";
+import { type CheckUndisturbed, withSecondTry } from "../../runner/second-try/second-try.ts";
+import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
+import { TestFailure } from "../../runner/trials/journeys/record-test.ts";
+import { stoppedBesideReports, unlessOverdue } from "../../runner/wind-down.ts";
+import { comesBackInMs } from "../../runner/work/settle.ts";
+import { judgedFile } from "../judged-file.ts";
+import { minimise } from "../minimise/minimise.ts";
+import { type FitOptions, fitRun } from "./fit-run.ts";
+import { withoutQueries } from "./journey-queries.ts";
+import { withOverheardTraces } from "./overheard-traces.ts";
+import { type RepeatOptions, Repeats } from "./repeats.ts";
+
+export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
+  readonly version: string;
+  /** The command line that repeats the run. */
+  readonly command: string;
+  readonly shard?: ShardStart | undefined;
+  readonly explores?: true;
+  /** For the history and the report. */
+  readonly notes?: readonly string[];
+  /** Runs instead of the scenarios, which then only say what to start. */
+  readonly play?: typeof runAll;
+  readonly onEvent?: (event: Event) => void;
+  /** Should the failures of this judgement be minimised? Default: no. */
+  readonly minimises?: (judgement: Judgement) => boolean;
+  /** What switches that off. Default: `--no-minimise`. */
+  readonly skippedBy?: string;
+  /** Called with the verdict while everything still runs. The environments stop when it has resolved. */
+  readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
+}
+
+/** The target in each environment of the run. */
+export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
+
+/** Throws a `Failure` when the run could not even begin, or a restart emptied the tables. All else is in the judgement. */
+export function run(
+  described: Target,
+  scenarios: readonly Scenario[],
+  invariants: readonly Invariant[],
+  given: RunOptions,
+): Promise<Judgement> {
+  const { target, notes } = withoutQueries(described);
+  const options = { ...given, notes: [...notes, ...(given.notes ?? [])] };
+  // `init` has promised a number of requests.
+  const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
+  return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, invariants, options, check));
+}
+
+async function runOnce(
+  target: Target,
+  scenarios: readonly Scenario[],
+  invariants: readonly Invariant[],
+  options: RunOptions,
+  check: CheckUndisturbed,
+): Promise<Judgement> {
+  const path = join(options.directory, "history.ndjson");
+  await emptyOf(options.directory, RUN_FILES);
+  await makeLogs(join(options.directory, "logs"));
+  const secrets = secretsOf(target.file, serversIn(options.backends ?? {}).flatMap(urlOf));
+  const environments = await openEnvironments(target, scenarios, secrets, options);
+  await using _ = stoppedBesideReports(environments, options.signal);
+  const judgement = await record(path, { target, scenarios, invariants, environments, secrets, check }, options);
+  if (options.whileUp === undefined) options.progress.step("stopping the servers");
+  const all = [environments.first, ...(await environments.others)];
+  await options.whileUp?.(judgement, new Map(all.map(([name, environment]) => [name, environment.target])));
+  return judgement;
+}
+
+interface Setting {
+  readonly target: Target;
+  readonly scenarios: readonly Scenario[];
+  readonly invariants: readonly Invariant[];
+  readonly environments: Environments;
+  readonly secrets: readonly string[];
+  readonly check: CheckUndisturbed;
+}
+
+/** Runs the scenarios and judges their history. After repeats it judges again. */
+async function record(
+  path: string,
+  { target, scenarios, invariants, environments, secrets, check }: Setting,
+  given: RunOptions,
+): Promise<Judgement> {
+  const clockSetMs = watchWallClock();
+  await using journal = new Journal(path, given.onEvent);
+  const stageOf = stageMaker(target, journal, secrets, given);
+  const later = environments.others.then((others) => others.map(stageOf));
+  const { openAnother } = environments;
+  const withAnother: Stage["withAnother"] =
+    openAnother &&
+    (async (signal, work) => {
+      const opened = await openAnother(signal);
+      await using _ = opened[1];
+      await work({ ...stageOf(opened), signal: manyListeners(signal), idPrefix: `${opened[0]}-` });
+    });
+  const leading = { ...stageOf(environments.first), ...(withAnother && { withAnother }) };
+  await using found = await calibrate([leading], { ...given, scenarios, later }).catch((error: unknown) => {
+    // A start that fails also aborts what the first environment waits for.
+    environments.failed.throwIfAborted();
+    throw error;
+  });
+  const { stages, statements, repeatsReference } = found;
+  const [first] = stages;
+  await check(first);
+  // What the first requests have left must not count for a scenario.
+  await Promise.all(stages.map(({ state, signal }) => state.rules?.look(signal)));
+  const options = fitRun(given, found.fit);
+  const notes = [...(given.notes ?? []), ...found.notes];
+  const run = runFactsOf(first, { ...options, seed: options.size.seed, found: { ...found, notes } });
+  journal.record({ type: "run", format: 1, at: first.now(), run });
+  if (!repeatsReference) {
+    options.progress.step("the service refuses the same body under a second key, so no scenario sends that");
+  }
+  const size = {
+    ...options.size,
+    ...(statements && { holdsDuplicates: statements.holdsDuplicates }),
+    repeatsReference,
+    withoutWrites: found.withoutWrites,
+    isRedisDatabase: found.isRedisDatabase,
+  };
+  const repeats = new Repeats(stages, { ...options, size });
+  for (let work = () => (options.play ?? runAll)(stages, scenarios, size, options.progress); ; ) {
+    await recordToTheEnd(stages, work, clockSetMs, options);
+    options.progress.step("judging");
+    await journal.written();
+    const judgement = await judgedFile(path, invariants, options.progress);
+    const next = repeats.after(judgement);
+    if (next === null) {
+      // The failed trial of a journey has its plan and its trace already.
+      if (target.file.journeys) return judgement;
+      const isDue =
+        judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
+      const minimising = { ...options, stages, until: size.scenariosUntil };
+      // A history takes no traces of the run after its first trial.
+      const traced = await withOverheardTraces(judgement, stages, invariants);
+      return isDue ? await minimise(traced, minimising) : traced;
+    }
+    work = next;
+  }
+}
+
+/** Does the work, and records the ground truth and the ending. */
+async function recordToTheEnd(
+  stages: Stages,
+  work: () => Promise<void>,
+  clockSetMs: () => number,
+  options: RunOptions,
+): Promise<void> {
+  const [first] = stages;
+  const lostSince = watchLosses(stages);
+  const endMachineWatch = watchMachine(first);
+  const played = await runToTheEnd(stages, work, options);
+  await unlessOverdue(endBackground(stages, options), options.signal).finally(endMachineWatch);
+  const backMs = Math.max(...stages.map(comesBackInMs));
+  if (backMs > 1_000) options.progress.step("waiting for jobs to come back (work.comesBackMs)", backMs);
+  else options.progress.step("waiting until the service stops writing");
+  await unlessOverdue(Promise.all(stages.map((stage) => readGroundTruth(stage))), options.signal);
+  const end = await endingOf(stages, played);
+  const lostAt = lostSince();
+  const failedRestarts = stages.flatMap(({ name, state }) => (state.hasFailedRestart ? name : []));
+  const notes = first.running.sandboxNotes?.() ?? [];
+  first.journal.record({
+    type: "ended",
+    at: first.now(),
+    ...(options.signal.aborted ? { ...played, ending: "interrupted" } : end),
+    clockSetMs: clockSetMs(),
+    ...(lostAt === null ? {} : { lostAt }),
+    ...(failedRestarts.length > 0 && { failedRestarts }),
+    ...(notes.length > 0 && { notes }),
+  });
+}
+
+async function endBackground(stages: Stages, { signal, progress }: RunOptions): Promise<void> {
+  const count = stages.reduce((sum, { background }) => sum + background.count, 0);
+  const leftMs = Math.max(...stages.map(({ background }) => background.leftMs));
+  if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`, leftMs);
+  await Promise.all(stages.map((stage) => endClients(stage, signal.aborted)));
+}
+
+/** The stages of a run share its id and its clock. */
+function stageMaker(target: Target, journal: Journal, secrets: readonly string[], { signal, timeoutMs }: RunOptions) {
+  const runId = newRunId();
+  const began = performance.now();
+  const now = (): number => Math.round((performance.now() - began) * 1000);
+  return ([name, { target: running }]: Environments["first"]): Stage => ({
+    ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
+    reviewTrial,
+    questionedChange: (group) => questionedRepeat(group)?.change,
+  });
+}
+
+/** Also after an error, the run reads the ground truth and judges what was recorded. */
+async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }: RunOptions): Promise<End> {
+  try {
+    await unlessOverdue(work(), signal);
+    return { ending: "done", message: null };
+  } catch (error) {
+    if (signal.aborted) return { ending: "interrupted", message: null };
+    if (error instanceof EmptiedAtStart || error instanceof TestFailure) {
+      await Promise.all(stages.map(({ background }) => background.end(true)));
+      throw error;
+    }
+    const ending = error instanceof Failure && error.code === "target-lost" ? "target-lost" : "failed";
+    return { ending, message: redacted(messageOf(error), stages[0].secrets) };
+  }
+}

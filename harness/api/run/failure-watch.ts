@@ -1,0 +1,232 @@
+/**
+ * Judges each scenario of a run when it has finished. It names a failure as soon as that is certain, and with `--bail`
+ * it then ends the run. The verdict still comes from the whole history alone.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { extended } from "../../judge/extended.ts";
+import { withFootprints } from "../../judge/footprints/footprints.ts";
+import { type ScenarioVerdict, weight } from "../../judge/judge.ts";
+import { ledgerOf } from "../../judge/ledger/ledger.ts";
+import type { Event, StageName } from "../../model/run/event.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
+import { excerpt, type Micros } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { isCertainlyNew, isNewOnRoute } from "../../report/known.ts";
+import type { KnownFile } from "../../report/known-file.ts";
+import { routeHeadline } from "../../report/reported-route.ts";
+import { failedTrialOf } from "../../report/routes/failed-trial.ts";
+import { readInterim } from "../../runner/interim-reading.ts";
+import type { Progress } from "../../runner/progress.ts";
+import type { ScenarioWatch } from "../../runner/running-order.ts";
+import type { Stage, TrialWatch } from "../../runner/stage.ts";
+import { type CertainFrom, certainFrom } from "./certain-violations.ts";
+import { RecordSoFar } from "./record-so-far.ts";
+
+/** Reading and judging take at most this share of the time. A scenario that gets no turn waits for the next one. */
+const TIME_SHARE = { usual: 0.03, bail: 0.2 };
+/** One defect fails many scenarios, and the report lists them all. */
+const LINES_MAX = 5;
+/** With `--bail`, the next scenario waits this long at most for a violation to become certain. */
+const WAIT_MS_MAX = 5_000;
+
+export interface WatchChoices {
+  readonly bail: boolean;
+  readonly failOnLimits: boolean;
+  readonly known: readonly KnownFile[] | undefined;
+}
+
+interface Suspect {
+  readonly invariant: string;
+  readonly violation: Violation;
+  readonly from: CertainFrom;
+}
+
+export class FailureWatch implements ScenarioWatch {
+  readonly #choices: WatchChoices;
+  readonly #progress: Progress;
+  readonly #record = new RecordSoFar();
+  readonly #bail = new AbortController();
+  readonly #stages = new Map<string, StageName>();
+  /** Finished scenarios that have not been judged, or whose violations are not certain yet. */
+  readonly #undecided = new Set<string>();
+  readonly #failed = new Set<string>();
+  /** The lanes of one environment read it in turn. */
+  readonly #looks = new Map<StageName, Promise<unknown>>();
+  #spentMs = 0;
+  #isOver = false;
+
+  constructor(choices: WatchChoices, progress: Progress) {
+    this.#choices = choices;
+    this.#progress = progress;
+  }
+
+  get bail(): AbortSignal | undefined {
+    return this.#choices.bail ? this.#bail.signal : undefined;
+  }
+
+  readonly onEvent = (event: Event): void => {
+    if (this.#isOver) return;
+    this.#record.add(event);
+    if (event.type !== "scenario") return;
+    if (event.state === "started") this.#stages.set(event.id, event.stage ?? "calm");
+    if (event.state === "finished" && !this.#failed.has(event.id)) this.#undecided.add(event.id);
+    else this.#undecided.delete(event.id);
+  };
+
+  async after(stage: Stage): Promise<void> {
+    try {
+      const waitMs = ((await this.#lookInTurn(stage)) - stage.now()) / 1000;
+      if (!this.#choices.bail || waitMs > WAIT_MS_MAX) return;
+      // A timer may fire a millisecond early.
+      await sleep(Math.max(0, waitMs) + 2, undefined, { signal: stage.signal });
+      await this.#lookInTurn(stage);
+    } catch (error) {
+      if (stage.signal.aborted) return;
+      this.#isOver = true;
+      warn(`failures are named only at the end of this run: ${redacted(messageOf(error), stage.secrets)}`);
+    }
+  }
+
+  groupsOf(stage: Stage, id: string): Pick<TrialWatch, "harmIn" | "fail"> {
+    return {
+      harmIn: (group) => {
+        const verdict = this.#judgeGroup(id, group);
+        if (verdict?.findings.every((one) => one.verdict.result !== "fail")) return "none";
+        return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
+      },
+      fail: (group) => {
+        if (group.restored) return this.#failRoute(id, group);
+        const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
+        const suspects = verdict ? this.#suspectsIn(verdict, stage, stage.now()) : [];
+        const worst = suspects.find(isTwice);
+        if (worst !== undefined) this.#tell(id, worst, stage);
+      },
+    };
+  }
+
+  /** A second play has confirmed the failure, so it is certain. Each route is named once. */
+  #failRoute(id: string, group: RelatedGroup): void {
+    const { known = [], bail } = this.#choices;
+    for (const finding of this.#judgeGroup(id, group)?.findings ?? []) {
+      const { invariant, verdict, history } = finding;
+      for (const violation of verdict.result === "fail" && weight(finding) === "fail" ? verdict.violations : []) {
+        const { route } = failedTrialOf(history, violation) ?? {};
+        if (!route || this.#failed.has(route.name)) continue;
+        if (!isNewOnRoute({ invariant: invariant.id, scenario: id, route, harm: violation.harm }, known)) continue;
+        this.#failed.add(route.name);
+        this.#progress.failure?.(routeHeadline(route));
+        if (bail) this.#bail.abort();
+      }
+    }
+  }
+
+  #judgeGroup(id: string, group: RelatedGroup): ScenarioVerdict | undefined {
+    if (this.#isOver) return undefined;
+    const run = this.#record.history();
+    const own = run.scenarios.flatMap((one) => (one.scenario.id === id ? extended(one, { related: [group] }) : []));
+    return this.#record.judged(run, withFootprints({ ...run, scenarios: own }).scenarios)[0];
+  }
+
+  #lookInTurn(stage: Stage): Promise<Micros> {
+    const look = Promise.resolve(this.#looks.get(stage.name)).then(() => this.#look(stage));
+    this.#looks.set(
+      stage.name,
+      look.catch(() => undefined),
+    );
+    return look;
+  }
+
+  /** Resolves to the time at which the next violation becomes certain, or to Infinity. */
+  async #look(stage: Stage): Promise<Micros> {
+    const ids = [...this.#undecided].filter((id) => this.#stages.get(id) === stage.name);
+    const hasTime = this.#spentMs <= TIME_SHARE[this.#choices.bail ? "bail" : "usual"] * performance.now();
+    if (this.#isOver || ids.length === 0 || !hasTime || stage.signal.aborted) return Infinity;
+    const from = stage.now();
+    try {
+      const reading = await readInterim(stage);
+      if (reading === null || stage.signal.aborted) return Infinity;
+      for (const event of reading) this.#record.add(event);
+      return this.#judge(ids, stage, from);
+    } finally {
+      this.#spentMs += (stage.now() - from) / 1000;
+    }
+  }
+
+  /** `readAt`: when the reading began. */
+  #judge(ids: readonly string[], stage: Stage, readAt: Micros): Micros {
+    const run = this.#record.history();
+    const isDue = ({ scenario: { id } }: History): boolean => ids.includes(id) && this.#undecided.has(id);
+    const inTables = this.#record.judged(run, withTables(run, stage.name, readAt).filter(isDue).filter(hasTwice));
+    let nextAt = Infinity;
+    for (const verdict of this.#record.judged(run, run.scenarios.filter(isDue))) {
+      const { id } = verdict.history.scenario;
+      const ofTables = inTables.filter(({ history }) => history.scenario.id === id);
+      const suspects = [
+        ...ofTables.flatMap((one) => this.#suspectsIn(one, stage, readAt)).filter(isTwice),
+        ...this.#suspectsIn(verdict, stage, readAt),
+      ];
+      const times = suspects.flatMap(({ from }) => (typeof from === "number" ? from : []));
+      const certain = suspects.filter(({ from }) => typeof from === "number" && from <= readAt);
+      const worst = certain.find(({ violation }) => violation.harm !== undefined) ?? certain[0];
+      if (worst !== undefined) this.#tell(id, worst, stage);
+      else nextAt = times.reduce((first, at) => Math.min(first, at), nextAt);
+      if (worst !== undefined || suspects.every(({ from }) => from === "never")) this.#undecided.delete(id);
+    }
+    return nextAt;
+  }
+
+  /** The first violation of each kind that would fail the run. */
+  #suspectsIn({ history, findings }: ScenarioVerdict, stage: Stage, readAt: Micros): readonly Suspect[] {
+    const { known, failOnLimits } = this.#choices;
+    const failing = findings.flatMap((finding) => {
+      const { invariant, verdict, limited } = finding;
+      const counts = (violation: Violation): boolean =>
+        weight({ ...finding, verdict: { result: "fail", checked: 1, violations: [violation] } }) === "fail";
+      const isNew =
+        known === undefined || isCertainlyNew({ invariant: invariant.id, scenario: history.scenario.id }, known);
+      const violations = [
+        ...(verdict.result === "fail" && isNew ? verdict.violations.filter(counts) : []),
+        ...(failOnLimits ? limited.map(({ violation }) => violation) : []),
+      ];
+      const kinds = new Set(violations.map(({ kind }) => kind));
+      return violations
+        .filter(({ kind }) => kinds.delete(kind))
+        .map((violation) => ({ invariant: invariant.id, violation }));
+    });
+    if (failing.length === 0) return [];
+    const circumstances = {
+      hasLateEffects: stage.groundTruth.isLate,
+      isRetrying: history.operations.some((one) => one.lastAt > readAt || stage.background.has(one.operation)),
+    };
+    return failing.map((one) => ({ ...one, from: certainFrom(history, one.violation, circumstances) }));
+  }
+
+  #tell(id: string, { invariant, violation }: Suspect, { secrets }: Stage): void {
+    if (this.#isOver) return;
+    this.#failed.add(id);
+    this.#progress.failure?.(`scenario ${id} violated ${invariant}: ${excerpt(redacted(violation.message, secrets))}`);
+    this.#isOver = this.#choices.bail || this.#failed.size >= LINES_MAX;
+    if (this.#choices.bail) this.#bail.abort();
+  }
+}
+
+function isTwice({ violation }: Suspect): boolean {
+  return violation.harm === "twice";
+}
+
+/** Footprints are learned from the scenarios that the reading covers. So few operations can prove only a second effect. */
+function withTables(run: RunHistory, stage: StageName, readAt: Micros): readonly History[] {
+  if (!run.tables?.has(stage)) return [];
+  const scenarios = run.scenarios.filter(
+    ({ scenario }) => scenario.stage === stage && (scenario.finishedAt ?? Infinity) <= readAt,
+  );
+  return withFootprints({ ...run, scenarios }).scenarios;
+}
+
+function hasTwice(history: History): boolean {
+  return ledgerOf(history).some(({ harms }) => harms.includes("twice"));
+}

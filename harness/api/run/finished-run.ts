@@ -1,0 +1,56 @@
+/** The end of one part of a run: its result for the caller, and the files that it leaves. */
+
+import type { Judgement } from "../../judge/judge.ts";
+import type { Result } from "../../model/run/invariant.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
+import type { Story } from "../../report/failures/story.ts";
+import type { Report } from "../../report/report.ts";
+import { resultOf } from "../../report/reporters/failures/known-text.ts";
+import { withoutPass } from "../../report/without-pass.ts";
+import type { Progress } from "../../runner/progress.ts";
+import { keepFailures } from "../failures/open-failures.ts";
+import { saveReports } from "../reports/save-reports.ts";
+import { saveThenShow } from "../reports/save-then-show.ts";
+
+export interface FinishedRun {
+  readonly report: Report;
+  readonly judgement: Judgement;
+  readonly directory: string;
+  /** The verdict after `--known` and `--fail-on-limits`. It is `pass` for a shard that had nothing to check. */
+  readonly result: Result;
+  /** Only for a merge, whose stories come from the histories of several shards. */
+  readonly stories?: readonly Story[];
+}
+
+/** How a run follows one of its parts. */
+export interface PartObserver {
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+  /** Called when the reports are saved. Also called if they cannot be, so that a full disk does not hide the result. */
+  readonly onJudged: (finished: FinishedRun) => void;
+  readonly onSaved: (finished: FinishedRun) => Promise<void>;
+}
+
+export async function finish(found: FinishedRun, observer: PartObserver): Promise<FinishedRun> {
+  const { signal, progress, onJudged, onSaved } = observer;
+  progress.step("writing the reports");
+  const finished = await saveThenShow(found, { signal, withoutPass: asInterrupted, save, show: onJudged });
+  await onSaved(finished);
+  return finished;
+}
+
+function asInterrupted(finished: FinishedRun): FinishedRun {
+  const report = withoutPass(finished.report);
+  return report === finished.report ? finished : { ...finished, report, result: resultOf(report) };
+}
+
+async function save({ report, judgement, directory }: FinishedRun): Promise<void> {
+  await saveReports(report, judgement, directory);
+  await keepFailures(report, directory, storiesOf(judgement, report));
+}
+
+/** The report and the result after `--fail-on-limits`. */
+export function concluded(found: Report, failOnLimits: boolean | undefined): Pick<FinishedRun, "report" | "result"> {
+  const report: Report = failOnLimits && found.limits !== undefined ? { ...found, failsOnLimits: true } : found;
+  return { report, result: resultOf(report) };
+}

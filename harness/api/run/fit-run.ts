@@ -1,0 +1,28 @@
+/** Gives the rest of a run the sizes and the timeout that its calibration has chosen. */
+import type { ReplaySettings } from "../../model/run/replay-settings.ts";
+import { loadText } from "../../report/remarks/load-remarks.ts";
+import type { Fit, PlannedRun } from "../../runner/calibration/calibrate.ts";
+import type { EnvironmentsOptions } from "../../runner/environments.ts";
+
+export interface FitOptions extends EnvironmentsOptions, Pick<PlannedRun, "fitsExcept"> {
+  readonly timeoutMs: number;
+  /** How one violation of the run is replayed; without one, none can be. */
+  readonly recipe?: ReplaySettings;
+}
+
+/** The timeout until the target is measured. The first request to a large application is by far its slowest. */
+export const FIRST_TIMEOUT_MS = 20_000;
+
+export function fitRun<Options extends FitOptions>(given: Options, fit: Fit | undefined): Options {
+  if (fit === undefined) return given;
+  const { recipe, progress } = given;
+  const { speed, sizing, timeoutMs } = fit;
+  const size = { ...given.size, ...fit.size };
+  progress.step(loadText(speed, { size, timeoutMs, sizing }));
+  return {
+    ...given,
+    size,
+    timeoutMs,
+    ...(recipe && { recipe: { ...recipe, size: { ...recipe.size, ...fit.size }, timeoutMs, speed, sizing } }),
+  };
+}

@@ -1,0 +1,30 @@
+/** Gives the causes of a failed group of related messages their steps, which were only in memory so far. */
+import { grouped } from "../../core/grouped.ts";
+import { type Judgement, judge } from "../../judge/judge.ts";
+import type { Invariant } from "../../model/run/invariant.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import type { Stages } from "../../runner/running-order.ts";
+import { overheardTrace } from "../../runner/trace/overheard.ts";
+
+export async function withOverheardTraces(
+  judgement: Judgement,
+  stages: Stages,
+  invariants: readonly Invariant[],
+): Promise<Judgement> {
+  const [{ journal, now, target }] = stages;
+  if (judgement.result !== "fail" || !target.isRelated) return judgement;
+  const leads = toldCauses(reportOf(judgement)).map(({ lead }) => lead);
+  for (const [scenario, violations] of grouped(leads, (lead) => lead.scenario)) {
+    const all = judgement.history.scenarios.find((one) => one.scenario.id === scenario)?.attempts ?? [];
+    const objects = violations.map(({ attempts: [id] }) => {
+      const marker = all.find(({ attempt }) => attempt.id === id)?.attempt.reference;
+      return all.filter(({ attempt }) => attempt.reference === marker);
+    });
+    const [trace] = stages.flatMap((stage) => overheardTrace(stage, scenario, objects) ?? []);
+    if (trace !== undefined) journal.record({ type: "trace", at: now(), scenario, trace });
+  }
+  await journal.written();
+  return judge(await readHistory(journal.path), invariants);
+}

@@ -1,0 +1,31 @@
+/** The history of a run that has not ended. `run` and `explore` judge it to find a failure early. */
+import { invariants } from "../../judge/invariants/list.ts";
+import { judgeScenarios, type ScenarioVerdict } from "../../judge/judge.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { HistoryBuilder } from "../../recording/history-builder.ts";
+
+export class RecordSoFar {
+  readonly #builder = new HistoryBuilder();
+  /** Each scenario is judged with what the earlier ones have shown about quotas. */
+  readonly #exhaustion = new Set<string>();
+
+  constructor() {
+    // Only the end of the run says when the machine was busy. Until then, that may excuse any slow error.
+    this.#builder.add({ type: "busy", at: 0, spans: [{ from: 0, until: Infinity }] });
+  }
+
+  /** The judge does not read statements, which are most of the events. */
+  add(event: Event): void {
+    if (event.type !== "statement") this.#builder.add(event);
+  }
+
+  history(): RunHistory {
+    return this.#builder.build();
+  }
+
+  /** `scenarios`: some of those in `history`. */
+  judged(history: RunHistory, scenarios: readonly History[]): readonly ScenarioVerdict[] {
+    return judgeScenarios({ ...history, scenarios }, invariants, this.#exhaustion);
+  }
+}

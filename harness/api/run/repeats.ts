@@ -1,0 +1,78 @@
+/**
+ * Decides after each judgement whether the run goes on. The judge names the scenarios that a repeat can decide, so a run
+ * that passes is judged once.
+ */
+import type { Judgement } from "../../judge/judge.ts";
+import { openWorkIn } from "../../judge/late-work-notes.ts";
+import { REPEATS_MS } from "../../model/run/tolerances.ts";
+import { Budget } from "../../runner/budget.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
+import type { Progress } from "../../runner/progress.ts";
+import { runRepeat } from "../../runner/run-repeat.ts";
+import type { Stages } from "../../runner/running-order.ts";
+
+export interface RepeatOptions {
+  readonly size: RunSize;
+  readonly progress: Progress;
+  /** A failure may be a known one, and then the other scenarios decide the exit code. */
+  readonly knowsFailures?: boolean;
+}
+
+/** The last reading of the ground truth takes at most about this long. */
+const READING_MICROS = 15_000_000;
+
+export class Repeats {
+  readonly #stages: Stages;
+  readonly #options: RepeatOptions;
+  /** No repeat begins after this time, by the clock of `performance.now`. Null until the first judgement. */
+  #until: number | null = null;
+
+  constructor(stages: Stages, options: RepeatOptions) {
+    this.#stages = stages;
+    this.#options = options;
+  }
+
+  /** The work to do before the run reads the ground truth and judges again. Null: this judgement is the last. */
+  after(judgement: Judgement): (() => Promise<void>) | null {
+    const { history, scenarios } = judgement;
+    const isFirst = this.#until === null;
+    this.#until ??= performance.now() + Math.max(REPEATS_MS, history.durationMs);
+    if (!this.#isOpen(judgement)) return null;
+    const budget = new Budget(this.#options.size.scenariosUntil);
+    if (!this.#hasTime(budget)) return null;
+    const isDecided = !this.#options.knowsFailures && scenarios.some(({ result }) => result === "fail");
+    const wanted = scenarios.flatMap(({ history: one, repeat }) => {
+      const stage = this.#stages.find(({ state }) => state.played.has(one.scenario.id));
+      // Missing work may be a further defect, or the cause of the known failure.
+      if (repeat === undefined || stage === undefined || (isDecided && openWorkIn(one) === 0)) return [];
+      return { stage, scenario: one.scenario, repeat };
+    });
+    if (wanted.length === 0 && !(isFirst && !isDecided && wasReadTooEarly(judgement))) return null;
+    return async () => {
+      for (const { stage, scenario, repeat } of wanted) {
+        if (!this.#hasTime(budget)) return;
+        this.#options.progress.step(`repeating ${scenario.id} alone, because ${repeat.reason}`);
+        await runRepeat(stage, scenario, repeat, budget);
+      }
+    };
+  }
+
+  #isOpen({ result, history }: Judgement): boolean {
+    const { size } = this.#options;
+    // `explore` has spent its whole budget on the first try.
+    if (result === "pass" || history.ending !== "done" || size.interleavings?.isWhole) return false;
+    return !history.scenarios.some(({ scenario }) => scenario.skipKind === "bail");
+  }
+
+  #hasTime(budget: Budget): boolean {
+    return !budget.signal.aborted && !this.#stages[0].signal.aborted && performance.now() < (this.#until ?? Infinity);
+  }
+}
+
+/** On a busy machine the last reading may time out, or the target's workers may still be writing. */
+function wasReadTooEarly({ history }: Judgement): boolean {
+  return history.scenarios.some(
+    ({ effects, busy, lastReadAt }) =>
+      !effects.known && !effects.absent && busy.some(({ until }) => until > (lastReadAt ?? Infinity) - READING_MICROS),
+  );
+}

@@ -1,0 +1,12 @@
+/** Gives a run of journeys the routes in the code of its service, so that it can list those that no test reaches. */
+import { resolve } from "node:path";
+import type { Target } from "../../model/target/target.ts";
+
+export async function withRoutesInCode(target: Target): Promise<Target> {
+  const { journeys, start } = target.file;
+  if (!journeys || !start) return target;
+  const { ProjectFiles } = await import("../../detect/source/project-files.ts");
+  const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
+  const files = new ProjectFiles(resolve(target.directory, start.directory ?? "."));
+  return { ...target, routesInCode: writingRoutesIn(files) };
+}

@@ -1,0 +1,106 @@
+/** Runs the parts of a target in turn, and gives their verdict once, however the command ends. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { emptyOf, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
+import { resultOf } from "../../report/reporters/failures/known-text.ts";
+import { withoutPass } from "../../report/without-pass.ts";
+import type { Progress } from "../../runner/progress.ts";
+import { saveThenShow } from "../reports/save-then-show.ts";
+import type { FinishedRun, PartObserver } from "./finished-run.ts";
+import { type PartPlace, saveWhole, type WholeRun, wholeOf } from "./whole-run.ts";
+
+/** How the command line or the API follows a run. */
+export interface Observer {
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+  /** Called once, after the reports. Also called if they cannot be saved, so that a full disk does not hide the result. */
+  readonly onJudged?: (whole: WholeRun) => Promise<void>;
+}
+
+interface Turns<Part> {
+  readonly parts: readonly Part[];
+  /** The report folder. The caller has claimed it. */
+  readonly directory: string;
+  readonly run: (part: Part, observer: PartObserver) => Promise<unknown>;
+  /** Why no part runs after this one, such as `--bail` after a failure. */
+  readonly endsAfter?: (finished: FinishedRun, part: Part) => string | null;
+}
+
+const INTERRUPTED = "the command was interrupted";
+const UNFINISHED = "the command did not reach its end";
+const STOPPED = "an error ended the command";
+
+/** Throws only if no part was judged. A later error is in the result, beside what the earlier parts have found. */
+export async function runParts<Part extends PartPlace>(turns: Turns<Part>, observer: Observer): Promise<WholeRun> {
+  const { parts, directory } = turns;
+  const { signal } = observer;
+  await removeEarlierReports(parts, directory);
+  let finished: WholeRun["parts"] | undefined;
+  let whole: WholeRun | undefined;
+  try {
+    for (const part of parts) {
+      await turns.run(part, {
+        signal,
+        progress: part.folder ? prefixed(`${part.folder}: `, observer.progress) : observer.progress,
+        onJudged: (one) => {
+          finished = finished === undefined ? [one] : [...finished, one];
+        },
+        // The verdict comes before `run` resolves, since `--keep` waits there.
+        onSaved: async (one) => {
+          if (finished === undefined) return;
+          const ending = signal.aborted ? INTERRUPTED : turns.endsAfter?.(one, part);
+          const soFar = wholeOf(parts, finished, ending ?? UNFINISHED);
+          if (ending || part === parts.at(-1)) whole = await conclude(soFar, directory, observer);
+          // A command that is killed later must not leave the pass of its first part.
+          else await saveWhole(soFar, directory);
+        },
+      });
+      if (whole !== undefined) return whole;
+      signal.throwIfAborted();
+    }
+    throw new Error("the last part has ended without a report");
+  } catch (error) {
+    if (finished === undefined || whole !== undefined) throw error;
+    const stopped = wholeOf(parts, finished, signal.aborted ? INTERRUPTED : STOPPED);
+    return conclude({ ...stopped, error: signal.aborted ? signal.reason : error }, directory, observer);
+  }
+}
+
+/** A part that this run does not reach must not keep the report of an earlier run. */
+async function removeEarlierReports(parts: readonly PartPlace[], directory: string): Promise<void> {
+  for (const path of parts.flatMap(({ folder }) => (folder ? join(directory, folder) : [])).filter(existsSync)) {
+    await using _ = await ReportDirectory.claim(path);
+    await emptyOf(path, RUN_FILES);
+  }
+}
+
+async function conclude(found: WholeRun, directory: string, { signal, onJudged }: Observer): Promise<WholeRun> {
+  let whole = found;
+  await saveThenShow(found, {
+    signal,
+    withoutPass: asInterrupted,
+    save: (one) => saveWhole(one, directory),
+    show: (one) => {
+      whole = one;
+    },
+  }).catch((error: unknown) => {
+    whole = { error, ...whole };
+  });
+  await onJudged?.(whole);
+  return whole;
+}
+
+function asInterrupted(whole: WholeRun): WholeRun {
+  const report = withoutPass(whole.report);
+  return report === whole.report ? whole : { ...whole, report, result: resultOf(report) };
+}
+
+export function prefixed(words: string, progress: Progress): Progress {
+  const { step, scenario, failure } = progress;
+  return {
+    ...progress,
+    step: (text, withinMs) => step(words + text, withinMs),
+    scenario: (number, of, title) => scenario(number, of, words + title),
+    ...(failure && { failure: (text) => failure(words + text) }),
+  };
+}

@@ -1,0 +1,231 @@
+/** What `idemproof run` and `run()` do: run the scenarios against each part of a target, judge, and save the reports. */
+
+import { resolve } from "node:path";
+import { warn } from "../../core/warning.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { ShardStart } from "../../model/run/shard.ts";
+import type { JourneyFile } from "../../model/target/journeys.ts";
+import { ReportDirectory } from "../../recording/report-directory.ts";
+import type { KnownFile } from "../../report/known-file.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { type Division, divideScenarios } from "../../runner/division.ts";
+import { outlineOf } from "../../runner/outline.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
+import { runAll } from "../../runner/running-order.ts";
+import { knownFiles, withKnown } from "../failures/known-reports.ts";
+import { runCall, withRepeatCalls } from "../failures/repeat-calls.ts";
+import { minimisesByDefault } from "../minimise/minimise.ts";
+import { loadScenarios } from "../scenarios.ts";
+import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
+import { asShard, finishIdle } from "../shards/idle-shard.ts";
+import { filesOf, hashOf, listSetting, type ShardPlan } from "../shards/shard-plan.ts";
+import { checkHosts } from "../target/hosts.ts";
+import { partsWithScenarios, scenariosOfPart } from "../target/part-scenarios.ts";
+import { partsWithRoutes, routeTexts, textsForJourneys, withRouteChoice } from "../target/route-selection.ts";
+import type { TargetPart, TargetParts } from "../target/target-parts.ts";
+import { type RunningEnvironments, run } from "./engine.ts";
+import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
+import { FailureWatch } from "./failure-watch.ts";
+import { concluded, type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
+import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
+import { withRoutesInCode } from "./routes-in-code.ts";
+import { type Observer, runParts } from "./run-parts.ts";
+import { sizeOf } from "./run-size.ts";
+import type { WholeRun } from "./whole-run.ts";
+
+const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the final check";
+
+export interface RunChoices extends EngineChoices, ShardChoices {
+  readonly only?: readonly string[];
+  readonly except?: readonly string[];
+  readonly route?: string | readonly string[] | undefined;
+  /** Counts from the start of the process. Each command, and each call of the API, has its own. */
+  readonly budgetMs?: number | undefined;
+  readonly bail?: boolean;
+  /** Default: true, unless `IDEMPROOF_NO_MINIMISE` is set. */
+  readonly minimise?: boolean | undefined;
+  readonly known?: readonly string[];
+  readonly failOnLimits?: boolean;
+  readonly reportDir: string;
+}
+
+export interface RunObserver extends Observer {
+  /** Called after a failure, while the databases and replicas still run. They stop when it has resolved. */
+  readonly inspect?: ((finished: FinishedRun, copies: RunningEnvironments) => Promise<void>) | undefined;
+}
+
+type Inspecting = PartObserver & Pick<RunObserver, "inspect">;
+
+interface Work {
+  readonly scenarios: readonly Scenario[];
+  readonly size: RunSize;
+  /** With `--shard`: one for each part. */
+  readonly divisions: ReadonlyMap<TargetPart["target"], Division>;
+}
+
+interface BegunWork extends Work {
+  readonly known: KnownFile[] | undefined;
+  readonly shard: ShardStart | undefined;
+}
+
+export async function runTarget(whole: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
+  const choices = withSharedSeed(given);
+  const all = partsWithRoutes(whole, routeTexts(given.route));
+  const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known) };
+  const parts = partsWithScenarios(all, work.scenarios);
+  await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
+  const shard = await beginRunShard(parts, work, choices);
+  const { inspect } = observer;
+  const runOne = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> => {
+    const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - parts.indexOf(part)) };
+    const scenarios = scenariosOfPart(part.target, work.scenarios);
+    return runPart(part, { ...work, scenarios, size, shard }, choices, { ...ofPart, inspect });
+  };
+  const endsAfter = ({ result }: FinishedRun, { target }: TargetPart): string | null => {
+    const flag = choices.bail ? "--bail" : inspect && target.file.start && "--keep";
+    return flag && result === "fail" ? `${flag} ended the run at its first failure` : null;
+  };
+  return await runParts({ parts, directory: resolve(choices.reportDir), run: runOne, endsAfter }, observer);
+}
+
+async function beginRunShard(
+  parts: TargetParts,
+  { divisions, known }: Pick<BegunWork, "divisions" | "known">,
+  choices: RunChoices,
+) {
+  const { quick, rounds, concurrency, timeoutMs, budgetMs, failOnLimits } = choices;
+  const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part.target) }));
+  const journeys = parts.flatMap(({ target }): JourneyFile[] => Object.values(target.file.journeys ?? {}));
+  const snapshots = journeys.flatMap(({ saved, routes }) => (saved ? { saved, routes } : []));
+  const settings = {
+    "--quick": quick,
+    "--only": listSetting(choices.only),
+    "--except": listSetting(choices.except),
+    "--route": listSetting(routeTexts(choices.route)),
+    "--rounds": rounds,
+    "--concurrency": concurrency,
+    "--timeout": timeoutMs,
+    "--budget": budgetMs && `${budgetMs / 1000}s`,
+    "--fail-on-limits": failOnLimits,
+    "hash of --known": known && hashOf(known),
+    ...(snapshots.length > 0 && { "hash of the snapshots": hashOf(snapshots) }),
+    "hash of the division of work": hashOf(divided),
+  };
+  const plan: ShardPlan = { parts: divided, known, failOnLimits };
+  const work = { command: "run", target: parts[0].target, settings, files: filesOf(parts), plan } as const;
+  return beginShard(resolve(choices.reportDir), choices, work);
+}
+
+/** The parts that are left share the remaining budget equally. */
+function endOfPart({ budgetMs }: RunChoices, partsLeft: number): number | undefined {
+  const now = performance.now();
+  return budgetMs === undefined ? undefined : now + (budgetMs - now) / partsLeft;
+}
+
+/** What a run would send to each part. */
+export async function outlinesOf(
+  whole: TargetParts,
+  choices: RunChoices,
+): Promise<readonly ReturnType<typeof outlineOf>[]> {
+  const parts = partsWithRoutes(whole, routeTexts(choices.route));
+  const work = await workOf(parts, withSharedSeed(choices));
+  return partsWithScenarios(parts, work.scenarios).map((part) =>
+    outlineOf(part.target, scenariosOfPart(part.target, work.scenarios), work.size, ownIn(part, work, choices)),
+  );
+}
+
+/** Says which scenarios this shard runs. Without `--shard`, it runs all. */
+function ownIn(part: TargetPart, { divisions }: Work, { shard }: RunChoices): (scenario: Scenario) => boolean {
+  const tasks = shard && divisions.get(part.target)?.[shard.index - 1];
+  return ({ id }) => tasks?.some(({ scenario }) => scenario === id) ?? true;
+}
+
+/** Finds wrong choices before a folder is made. */
+async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
+  for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
+  const texts = routeTexts(choices.route);
+  const chosen = { routes: texts && textsForJourneys(parts, texts), shard: choices.shard };
+  const scenarios = (await loadScenarios(choices.only, choices.except)).map((one) => withRouteChoice(one, chosen));
+  const size = sizeOf(choices, choices.only === undefined);
+  const { shard } = choices;
+  const divisions =
+    shard &&
+    parts.map(
+      (part) =>
+        [
+          part.target,
+          divideScenarios(part.target, scenariosOfPart(part.target, scenarios), size, shard.count),
+        ] as const,
+    );
+  return { scenarios, size, divisions: new Map(divisions) };
+}
+
+async function runPart(
+  part: TargetPart,
+  work: BegunWork,
+  choices: RunChoices,
+  observer: Inspecting,
+): Promise<FinishedRun> {
+  const { scenarios, size, shard } = work;
+  const directory = resolve(choices.reportDir, part.folder ?? "");
+  await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
+  if (shard && !scenarios.some(ownIn(part, work, choices)))
+    return await finishIdle({ ...part, shard, seed: size.seed, directory }, observer);
+  for (let bail = choices.bail ?? false; ; bail = false) {
+    const finished = await runOnce({ ...part, directory }, work, { ...choices, bail }, observer);
+    if (finished !== null) return finished;
+    warn("the final check did not confirm the failure that ended the run, so the run starts again without --bail");
+  }
+}
+
+/** Null: `bail` left out scenarios, and then the whole history showed no failure. */
+async function runOnce(
+  part: TargetPart & { readonly directory: string },
+  work: BegunWork,
+  choices: RunChoices,
+  observer: Inspecting,
+): Promise<FinishedRun | null> {
+  const { scenarios, size, known, shard } = work;
+  const { signal, progress, inspect } = observer;
+  const { directory } = part;
+  const { bail = false, failOnLimits = false } = choices;
+  const watch = new FailureWatch({ bail, failOnLimits, known }, progress);
+  const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {
+    const found = withKnown(reportOf(judgement), known);
+    const called = part.source === null ? withRepeatCalls(found, (one) => runCall(choices, size.seed, one)) : found;
+    const { report, result } = concluded(called, failOnLimits);
+    if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
+    const notes = [...report.notes, ...(bail && result === "fail" && !watch.bail?.aborted ? [CERTAIN_AT_THE_END] : [])];
+    return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
+  };
+  let finished: FinishedRun | null | undefined;
+  const target = choices.route?.length ? part.target : await withRoutesInCode(part.target);
+  const judgement = await run(target, scenarios, invariants, {
+    ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
+    fitsExcept: choices,
+    notes:
+      choices.route?.length && !part.target.isRelated
+        ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
+        : [],
+    knowsFailures: Boolean(choices.known?.length),
+    minimises: (judged) =>
+      (choices.minimise ?? minimisesByDefault()) &&
+      (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
+    shard,
+    onEvent: watch.onEvent,
+    // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.
+    play: (stages, all, fitted) => runAll(stages, all, fitted, progress, ownIn(part, work, choices), watch),
+    timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
+    // A target that the run did not start keeps running anyway.
+    ...(inspect &&
+      part.target.file.start !== undefined && {
+        whileUp: async (judged, copies) => {
+          finished = await conclude(judged);
+          if (finished?.result === "fail" && !signal.aborted) await inspect(finished, copies);
+        },
+      }),
+  });
+  return finished === undefined ? await conclude(judgement) : finished;
+}

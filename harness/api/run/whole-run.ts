@@ -1,0 +1,88 @@
+/** The parts of a target as one run: one report to show, one result, and one page. */
+import { join } from "node:path";
+import { type Result, worstOf } from "../../model/run/invariant.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
+import type { Story } from "../../report/failures/story.ts";
+import { joinedReport, type PlannedPart } from "../../report/parts/join-reports.ts";
+import { idIn } from "../../report/parts/report-parts.ts";
+import type { PartFolder, PartName } from "../../report/parts/whole.ts";
+import type { Report } from "../../report/report.ts";
+import { jsonReport } from "../../report/reporters/json.ts";
+import { saveReportsWith } from "../reports/save-reports.ts";
+import type { FinishedRun } from "./finished-run.ts";
+
+export interface PartPlace {
+  /** Left out for the first part. */
+  readonly folder?: PartFolder | undefined;
+}
+
+export interface WholeRun {
+  /** The joined report, or the report of the only part. */
+  readonly report: Report;
+  readonly result: Result;
+  /** The parts that have a report, in their order. */
+  readonly parts: readonly [FinishedRun, ...FinishedRun[]];
+  /** What ended the command after a part was judged, such as a later part that did not start. */
+  readonly error?: unknown;
+}
+
+/** `finished` has an entry for each of the first `places`. `whyUntested` explains the rest. */
+export function wholeOf(places: readonly PartPlace[], finished: WholeRun["parts"], whyUntested: string): WholeRun {
+  const [first] = finished;
+  if (places.length === 1) return { report: first.report, result: first.result, parts: finished };
+  const planned = places.map(
+    ({ folder }, index): PlannedPart => ({
+      name: folder || nameOf(first.report),
+      folder: folder ?? "",
+      report: finished[index]?.report,
+    }),
+  );
+  const result = worstOf(places.map((_, index) => finished[index]?.result ?? "inconclusive"));
+  return { report: joinedReport(planned, whyUntested), result, parts: finished };
+}
+
+function nameOf({ watched }: Report): PartName {
+  if (watched?.groupKinds?.includes("journey")) return "journeys";
+  if (watched?.groups) return "related";
+  return watched?.isReceiver ? "deliveries" : "operations";
+}
+
+/** With the ids that their violations have in the report of the whole. */
+export function storiesOfWhole({ report, parts }: Pick<WholeRun, "report" | "parts">): readonly Story[] {
+  return parts.flatMap((part, index) => withIds(storiesOfPart(part), report, index));
+}
+
+function storiesOfPart({ stories, judgement, report }: FinishedRun): readonly Story[] {
+  return stories ?? storiesOf(judgement, report);
+}
+
+function withIds(stories: readonly Story[], { whole }: Report, index: number): readonly Story[] {
+  const folder = whole?.parts[index]?.folder ?? "";
+  return stories.map((story) => ({ ...story, violation: idIn(folder, story.violation) }));
+}
+
+export async function pageOfWhole({ report, parts }: WholeRun): Promise<string> {
+  const { withPlaces } = await import("../reports/page.ts");
+  const { htmlReport } = await import("../../report/reporters/html/report-page.tsx");
+  const stories = await Promise.all(
+    parts.map(async (part, index) => {
+      const placed = part.stories ?? (await withPlaces(storiesOfPart(part), join(part.directory, "history.ndjson")));
+      return withIds(placed, report, index);
+    }),
+  );
+  return htmlReport(report, stories.flat());
+}
+
+/**
+ * Replaces the page, report.md, and junit.xml of the first part. Its report.json stays its own, because `replay` and
+ * `merge` read it together with its history.
+ */
+export async function saveWhole(whole: WholeRun, directory: string): Promise<void> {
+  if (whole.report.whole === undefined) return;
+  await saveReportsWith(whole.report, directory, await pageOfWhole(whole), jsonOfParts(whole)[0]);
+}
+
+/** The report.json of each part. The first one also has the result of the whole. */
+export function jsonOfParts({ report: { whole }, parts }: WholeRun): readonly string[] {
+  return parts.map(({ report }, index) => jsonReport(index === 0 && whole ? { ...report, whole } : report));
+}

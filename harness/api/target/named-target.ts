@@ -1,0 +1,26 @@
+/** Finds the target that a user names: by the path of its file, or by a name that `idemproof list targets` prints. */
+import { access, readdir } from "node:fs/promises";
+import { Failure } from "../../core/fail.ts";
+import { suggestion } from "../../core/nearest-name.ts";
+import { shippedTargets } from "./targets.ts";
+
+/** An existing path wins over a name. A text that cannot be a name is a path, and reading it says what is wrong. */
+export async function pathOfTarget(given: string): Promise<string> {
+  if (/[^\w-]/.test(given) || (await exists(given))) return given;
+  const shipped = await shippedTargets();
+  const named = shipped.find(({ id }) => id === given);
+  if (named !== undefined) return named.path;
+  const own = (await readdir(".").catch((): string[] => [])).filter((name) => /\.ya?ml$/.test(name));
+  const ids = [...own, ...shipped.map(({ id }) => id)];
+  throw new Failure(
+    "usage",
+    `${given}: found no such file, expected a target file, a folder with a target.yaml, or a name that \`idemproof list targets\` prints${suggestion(given, ids)}`,
+  );
+}
+
+function exists(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
+}

@@ -1,0 +1,72 @@
+/** Says which scenarios belong to which part of a target file, and which commands leave out its groups. */
+import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { KEYLESS_KINDS } from "../../model/run/related.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import { groupOutlinesOf, groupsText, isKeyless } from "../../model/target/related.ts";
+import type { Target } from "../../model/target/target.ts";
+import { runsGroups } from "../../plan/trials/related.ts";
+
+type Parts<Part> = readonly [Part, ...Part[]];
+
+export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scenario[]): readonly Scenario[] {
+  const kinds = groupOutlinesOf(file).map(({ kind }) => kind);
+  if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
+  // Only a receiver has something else to do in the scenario of a group.
+  const isMoot = (scenario: Scenario): boolean =>
+    runsGroups(scenario, [...KEYLESS_KINDS, "journey"]) ||
+    (runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"])));
+  return all.filter((scenario) => !isMoot(scenario));
+}
+
+/** The parts for which one of the chosen scenarios is left. */
+export function partsWithScenarios<Part extends { readonly target: Target }>(
+  parts: Parts<Part>,
+  chosen: readonly Scenario[],
+): Parts<Part> {
+  const [first, ...others] = parts.filter(({ target }) => scenariosOfPart(target, chosen).length > 0);
+  // The report folder must not keep the report of an earlier run.
+  if (first !== undefined) return [{ ...first, folder: undefined }, ...others];
+  const ids = chosen.map(({ id }) => id).join(", ");
+  throw new Failure("usage", `${parts[0].target.file.name}: nothing in the target file can be tested by ${ids}`);
+}
+
+/** For a command that sends each message about an object of its own. */
+export function withoutGroups<Part extends { readonly target: Target }>(
+  parts: Parts<Part>,
+  command: string,
+): Parts<Part> {
+  const [first, ...others] = parts.filter(({ target }) => !target.isRelated);
+  const [related] = parts.flatMap(({ target }) => (target.isRelated ? target : []));
+  if (related === undefined) return parts;
+  if (first === undefined) throw onlyGroups(related, command);
+  const text = `\`${command}\` does not test ${groupsText(groupOutlinesOf(related.file))}: \`idemproof run\` does`;
+  const unsent = related.onlyMembers?.length ? `. It never sends ${related.onlyMembers.join(", ")}` : "";
+  warn(`${text}${unsent}`);
+  return [first, ...others];
+}
+
+/** For a command that searches. The trials of a journey are enumerated, and `run` has all of them. */
+export function withoutJourneys<Part extends { readonly target: Target }>(
+  parts: Parts<Part>,
+  command: string,
+): Parts<Part> {
+  const [first, ...others] = parts.filter(({ target }) => !target.file.journeys);
+  if (first === undefined) throw onlyGroups(parts[0].target, command);
+  if (others.length + 1 < parts.length) warn(`\`${command}\` does not cover journeys: \`idemproof run\` does`);
+  return [first, ...others];
+}
+
+/** For a command that is about keys. */
+export function checkHasKeys(target: Target, command: string): void {
+  if (target.isRelated && groupOutlinesOf(target.file).every(({ kind }) => isKeyless(kind)))
+    throw onlyGroups(target, command);
+}
+
+function onlyGroups({ file }: Target, command: string): Failure {
+  const found = groupsText(groupOutlinesOf(file));
+  return new Failure(
+    "usage",
+    `${file.name}: found only ${found}, which \`${command}\` does not cover: use \`idemproof run\``,
+  );
+}

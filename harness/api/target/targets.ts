@@ -1,0 +1,89 @@
+/** Finds the targets that come with the package by their folders. */
+import { access, readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { packageRoot } from "../package.ts";
+
+export interface ShippedTarget {
+  readonly id: string;
+  readonly kind: "reference" | "claims" | "stores" | "zoo" | "third-party";
+  readonly path: string;
+}
+
+export interface ZooTarget extends ShippedTarget {
+  /** The invariants that it violates in every run. */
+  readonly declared: readonly string[];
+  /** Consequences that depend on which of the racing requests wins. It must violate no others. */
+  readonly possible: readonly string[];
+  /** Scenarios that show all of these violations. Empty if not known. */
+  readonly seenIn: readonly string[];
+  /** The id of the repair that its defect needs. The reference has none, and neither has a defect that only a rule finds. */
+  readonly repair?: string | undefined;
+  /** Its defect is in this part of its file. Default: the first. */
+  readonly part?: string | undefined;
+  /** Only generated sequences show its defect. The search with this seed finds it soon. */
+  readonly fuzzSeed?: number | undefined;
+  /** Only overload shows its defect. This load is enough. */
+  readonly load?: ZooLoad | undefined;
+}
+
+export interface ZooLoad {
+  readonly rate: number;
+  readonly seconds: number;
+}
+
+/** The file `violates.json` of a target in the zoo. */
+interface Violates {
+  readonly violates: readonly string[];
+  readonly repair?: string;
+  readonly mayViolate?: readonly string[];
+  readonly seenIn?: readonly string[];
+  readonly part?: string;
+  readonly fuzzSeed?: number;
+  readonly load?: ZooLoad;
+}
+
+const ROOT = join(packageRoot, "targets");
+
+export async function shippedTargets(): Promise<readonly ShippedTarget[]> {
+  const claims = await foldersIn("claims");
+  const stores = await foldersIn("stores");
+  const zoo = await foldersIn("zoo");
+  const thirdParty = await foldersIn("third-party");
+  return [
+    { id: "reference", kind: "reference", path: join(ROOT, "reference", "target.yaml") },
+    ...claims.map((id): ShippedTarget => ({ id, kind: "claims", path: join(ROOT, "claims", id, "target.yaml") })),
+    ...stores.map((id): ShippedTarget => ({ id, kind: "stores", path: join(ROOT, "stores", id, "target.yaml") })),
+    ...zoo.map((id): ShippedTarget => ({ id, kind: "zoo", path: join(ROOT, "zoo", id, "target.yaml") })),
+    ...thirdParty.map(
+      (id): ShippedTarget => ({ id, kind: "third-party", path: join(ROOT, "third-party", id, "target.yaml") }),
+    ),
+  ];
+}
+
+export async function zooTargets(): Promise<readonly ZooTarget[]> {
+  const zoo = (await shippedTargets()).filter(({ kind }) => kind === "zoo");
+  return Promise.all(
+    zoo.map(async (target) => {
+      const text = await readFile(join(ROOT, "zoo", target.id, "violates.json"), "utf8");
+      const { violates, repair, mayViolate = [], seenIn = [], part, fuzzSeed, load } = JSON.parse(text) as Violates;
+      return { ...target, declared: violates, possible: mayViolate, seenIn, repair, part, fuzzSeed, load };
+    }),
+  );
+}
+
+async function foldersIn(kind: string): Promise<readonly string[]> {
+  const entries = await readdir(join(ROOT, kind), { withFileTypes: true }).catch(() => []);
+  const folders = entries
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name)
+    .sort();
+  const hasFile = await Promise.all(folders.map((name) => isThere(join(ROOT, kind, name, "target.yaml"))));
+  return folders.filter((_, index) => hasFile[index]);
+}
+
+function isThere(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
+}

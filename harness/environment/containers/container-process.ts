@@ -1,0 +1,80 @@
+/**
+ * Starts one container and writes down where its server listens. Then it writes the container's log to its own output,
+ * until the container ends.
+ */
+import { renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { messageOf } from "../../core/fail.ts";
+import { type ContainerRequest, type ContainerResponse, LABEL, REQUEST_VARIABLE } from "./container.ts";
+import { type Engine, engine, testcontainers } from "./testcontainers.ts";
+
+/** Each check is a process in the container. testcontainers alone would check four times a second. */
+const HEALTH_CHECK = { interval: 500, timeout: 2_000, retries: 1_000 };
+const STARTUP_MS = 120_000;
+
+interface Started {
+  readonly id: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+const order = JSON.parse(process.env[REQUEST_VARIABLE] ?? "{}") as ContainerRequest;
+try {
+  const containers = await engine();
+  writeFileSync(join(order.directory, "engine-found"), "");
+  const { id, ...place } = await start(order, containers);
+  answer(place);
+  // The end of this process tells Idemproof that the container has ended. The stream of the log does not keep the
+  // process alive, because testcontainers unrefs its connection.
+  await containers.getContainer(id).wait();
+} catch (error) {
+  answer({ reason: messageOf(error) });
+  process.exit(1);
+}
+
+async function start({ server, label }: ContainerRequest, containers: Engine): Promise<Started> {
+  const { image, imageVariable, environment, command, port, readyCommand } = server;
+  const { GenericContainer, Wait } = await testcontainers();
+  const container = new GenericContainer(image)
+    .withEnvironment(environment)
+    .withCommand(command)
+    .withExposedPorts(port)
+    .withHealthCheck({ ...HEALTH_CHECK, test: ["CMD-SHELL", readyCommand] })
+    .withWaitStrategy(Wait.forHealthCheck().withStartupTimeout(STARTUP_MS))
+    .withLabels({ [LABEL]: label })
+    .withLogConsumer((stream) => stream.pipe(process.stdout));
+  try {
+    const started = await container.start();
+    // The name may stand for an address of the other family, at which nothing listens.
+    const host = started.getHost().replace(/^localhost$/, "127.0.0.1");
+    return { id: started.getId(), host, port: started.getMappedPort(port) };
+  } catch (error) {
+    if (await hasImage(containers, image)) {
+      throw new Error(
+        `a container of ${image} does not start (${messageOf(error)}): check the image, or name another one in ${imageVariable}`,
+        { cause: error },
+      );
+    }
+    throw new Error(
+      `found no image ${image} and could not pull it (${messageOf(error)}): pull it, or name a local image in ${imageVariable}`,
+      { cause: error },
+    );
+  }
+}
+
+function hasImage(containers: Engine, image: string): Promise<boolean> {
+  return containers
+    .getImage(image)
+    .inspect()
+    .then(
+      () => true,
+      () => false,
+    );
+}
+
+/** Idemproof reads the file as soon as it exists, so the file gets its name when it is complete. */
+function answer(given: ContainerResponse): void {
+  const path = join(order.directory, "answer.json");
+  writeFileSync(`${path}.part`, JSON.stringify(given));
+  renameSync(`${path}.part`, path);
+}

@@ -1,0 +1,117 @@
+/**
+ * Starts a server in a container of the run's own.
+ *
+ * A process of the reaper starts the container and passes its log on, so that an interrupted run does not wait for a
+ * download. At the end the reaper removes every container with the run's label, however Idemproof ended. Ryuk, the
+ * cleanup of testcontainers, needs an image of its own and waits ten seconds. `TESTCONTAINERS_RYUK_DISABLED=false`
+ * turns it on as well.
+ */
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { Failure } from "../../core/fail.ts";
+import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../process/reaper.ts";
+import type { ServerOptions } from "../server.ts";
+
+/** The engine may first download an image of some hundred megabytes. */
+const START_MS = 300_000;
+const BETWEEN_LOOKS_MS = 25;
+
+/** The label of every container that a run starts. Its value is unique to the run. */
+export const LABEL = "idemproof.run";
+/** Tells the container's process what to start. Other users could read a password in an argument. */
+export const REQUEST_VARIABLE = "IDEMPROOF_CONTAINER";
+
+export interface ContainerServer {
+  readonly image: string;
+  /** The environment variable that names another image. */
+  readonly imageVariable: string;
+  readonly environment: Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  /** The port at which the server listens in the container. */
+  readonly port: number;
+  /** A shell command that succeeds in the container when the server is ready. */
+  readonly readyCommand: string;
+}
+
+export interface ContainerRequest {
+  readonly server: ContainerServer;
+  readonly label: string;
+  /** The folder of `answer.json` and `engine-found`. */
+  readonly directory: string;
+}
+
+export type ContainerResponse = { readonly host: string; readonly port: number } | { readonly reason: string };
+
+export interface ContainerOptions extends ServerOptions {
+  /** The option that asked for a container, for messages. */
+  readonly option: string;
+  /** The file for the container's log. */
+  readonly log: string;
+}
+
+export interface StartedContainer {
+  readonly host: string;
+  readonly port: number;
+  /** Ends when the container does. */
+  readonly process: KeptProcess;
+}
+
+/** `logs` is the folder in which the reaper says what it could not remove. */
+export async function startContainer(
+  reaper: Reaper,
+  logs: string,
+  server: ContainerServer,
+  { option, log, secrets, signal }: ContainerOptions,
+): Promise<StartedContainer> {
+  const directory = await reaper.makeDirectory("idemproof-container-");
+  const label = randomUUID();
+  // First, so that a run that is killed at any moment leaves no container behind.
+  await reaper.runAtEnd({
+    file: process.execPath,
+    args: [fileURLToPath(new URL("./remove-containers-process.js", import.meta.url)), label, directory],
+    env: environmentIn(directory),
+    log: join(logs, "left-behind.log"),
+    otherwise: `a container; run: docker rm -f -v $(docker ps -aq --filter label=${LABEL}=${label})`,
+  });
+  const order: ContainerRequest = { server, label, directory };
+  const started = await reaper.start({
+    file: process.execPath,
+    args: [fileURLToPath(new URL("./container-process.js", import.meta.url))],
+    env: { ...environmentIn(directory), [REQUEST_VARIABLE]: JSON.stringify(order) },
+    directory: process.cwd(),
+    log,
+    secrets,
+    stopSignal: "SIGTERM",
+  });
+  const response = await responseOf(started, directory, signal);
+  if ("reason" in response) {
+    throw new Failure("not-ready", `${option} container: ${response.reason}, or leave ${option} out`);
+  }
+  return { ...response, process: started };
+}
+
+function environmentIn(directory: string): Record<string, string> {
+  const name = "TESTCONTAINERS_RYUK_DISABLED";
+  // testcontainers leaves a lock file in the temporary directory.
+  return { ...ownEnvironment(), [name]: process.env[name] ?? "true", TMPDIR: directory };
+}
+
+async function responseOf(started: KeptProcess, directory: string, signal: AbortSignal): Promise<ContainerResponse> {
+  const end = performance.now() + START_MS;
+  for (;;) {
+    // Before the look, since a process may respond and end between the two.
+    const hasEnded = started.exit !== null;
+    const text = await readFile(join(directory, "answer.json"), "utf8").catch(() => "");
+    if (text !== "") return JSON.parse(text) as ContainerResponse;
+    if (hasEnded) {
+      return { reason: `it does not start; its last lines:\n${await lastLines(started.log)}\ncheck the image` };
+    }
+    if (performance.now() > end) {
+      return { reason: `it was not ready within ${START_MS} ms: pull its image before the run` };
+    }
+    await sleep(BETWEEN_LOOKS_MS, undefined, { signal });
+  }
+}

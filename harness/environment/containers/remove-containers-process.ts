@@ -1,0 +1,25 @@
+/**
+ * The reaper starts this process at the end of a run to remove its containers. Its last line is the reason when it
+ * fails.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { messageOf } from "../../core/fail.ts";
+import { LABEL } from "./container.ts";
+import { engine } from "./testcontainers.ts";
+
+const [, , label = "", directory = ""] = process.argv;
+try {
+  // A run that found no engine has no containers.
+  if (existsSync(join(directory, "engine-found"))) await removeAll(label);
+} catch (error) {
+  console.error(messageOf(error));
+  process.exitCode = 1;
+}
+
+/** By label, because a run may be killed before it knows the id of its container. */
+async function removeAll(run: string): Promise<void> {
+  const containers = await engine();
+  const found = await containers.listContainers({ all: true, filters: { label: [`${LABEL}=${run}`] } });
+  await Promise.all(found.map(({ Id }) => containers.getContainer(Id).remove({ force: true, v: true })));
+}

@@ -1,0 +1,75 @@
+/**
+ * Prepares the data once for all servers of one kind on a machine. It takes a second of processor time. Unpacking its
+ * result takes a tenth of that. Three of them at once on two cores would be a third of the start of a quick run.
+ */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { cache, placeInCache } from "../machine/cache.ts";
+import { type KeptProcess, ownEnvironment, type Reaper } from "../process/reaper.ts";
+
+export interface ClusterMaker {
+  readonly reaper: Reaper;
+  /** The directory for the data. */
+  readonly data: string;
+  /** Everything that the result of `initdb` depends on. */
+  readonly madeFrom: readonly unknown[];
+  initialise(): Promise<void>;
+  /** Runs as the user of Idemproof, because no other user can reach the cache. */
+  tar(args: readonly string[]): Promise<KeptProcess>;
+}
+
+export class ClusterTemplate {
+  #kept: Promise<Kept> | null = null;
+
+  /** Makes the data of a cluster from the cached archive, or with `initdb`. */
+  async fill(cluster: ClusterMaker): Promise<void> {
+    this.#kept ??= keep(cluster);
+    const { archive, maker } = await this.#kept;
+    if (maker === cluster) return;
+    if (archive !== null && (await isUnpacked(cluster, archive))) return;
+    await cluster.initialise();
+  }
+}
+
+interface Kept {
+  /** Null: the result could not be cached. */
+  readonly archive: string | null;
+  /** The cluster that ran `initdb`. Its data is already there. */
+  readonly maker: ClusterMaker | null;
+}
+
+async function keep(cluster: ClusterMaker): Promise<Kept> {
+  const { reaper, data, madeFrom } = cluster;
+  const digest = createHash("sha256").update(JSON.stringify(madeFrom)).digest("hex").slice(0, 16);
+  const archive = placeInCache(ownEnvironment(), "postgres", `${digest}.tar`);
+  if (existsSync(archive)) return { archive, maker: null };
+  await cluster.initialise();
+  const pack = async (directory: string): Promise<string> => {
+    const file = join(directory, "data.tar");
+    const code = await codeOf(cluster, ["-cf", file, "-C", dirname(data), basename(data)]);
+    if (code !== 0) throw new Error("tar has failed");
+    return file;
+  };
+  // Without a writable home directory each cluster takes a second longer.
+  return { archive: await cache(reaper, archive, pack).catch(() => null), maker: cluster };
+}
+
+async function isUnpacked(cluster: ClusterMaker, archive: string): Promise<boolean> {
+  const code = await codeOf(cluster, ["-xpf", archive, "-C", dirname(cluster.data)]);
+  if (code === 0) return true;
+  await rm(cluster.data, { recursive: true, force: true });
+  // The archive may be damaged, and the next run makes a new one. After an interruption it may be whole.
+  if (code !== null) await rm(archive, { force: true });
+  return false;
+}
+
+/** Null: the process was ended, or there is no `tar`. */
+async function codeOf(cluster: ClusterMaker, args: readonly string[]): Promise<number | null> {
+  try {
+    return (await (await cluster.tar(args)).exited).code;
+  } catch {
+    return null;
+  }
+}

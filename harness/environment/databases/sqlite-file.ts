@@ -1,0 +1,13 @@
+/** The SQLite file in which a run may inject faults. A file outside `${scratch}` is the user's, and is only read. */
+import type { TargetFile } from "../../model/target/target.ts";
+
+/** With its `${names}`. A file that only `start` names must prove that it is SQLite. */
+export function sqliteFileOf(file: TargetFile): { readonly path: string; readonly isGuess: boolean } | undefined {
+  const { effects, totals, records, tables, start } = file;
+  const named = [effects, totals, records, tables]
+    .flatMap((source) => (source !== undefined && "on" in source ? (source.on ?? []) : []))
+    .flatMap((url) => /^sqlite:\/\/(\$\{scratch\}\/.*)$/.exec(url)?.[1] ?? []);
+  const guessed = JSON.stringify(start ?? {}).match(/\$\{scratch\}\/[\w./-]+\.(db3?|sqlite3?)\b/g) ?? [];
+  const path = [...named, ...guessed].find((one) => !one.split("/").includes(".."));
+  return path === undefined ? undefined : { path, isGuess: !named.includes(path) };
+}

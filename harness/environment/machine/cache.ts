@@ -1,0 +1,45 @@
+/** Files that a machine makes once and keeps for later runs. */
+import { mkdir, mkdtemp, open, rename, rm } from "node:fs/promises";
+import { homedir } from "node:os";
+import { dirname, isAbsolute, join } from "node:path";
+import type { Reaper } from "../process/reaper.ts";
+
+/** The path of a file. `name` says what it is of, and of which version. */
+export function placeInCache(env: Readonly<Record<string, string>>, name: string, file: string): string {
+  const configured = env["XDG_CACHE_HOME"] ?? "";
+  const base = isAbsolute(configured) ? configured : join(env["HOME"] || homedir(), ".cache");
+  // Machines of several kinds may share a home directory.
+  return join(base, "idemproof", name, `${process.platform}-${process.arch}`, file);
+}
+
+/**
+ * `make` writes a file into a new directory and returns its path. The file then moves to `place` in one step, so that
+ * other runs never see a part of it. The reaper removes the directory when the run ends early.
+ */
+export async function cache(
+  reaper: Reaper,
+  place: string,
+  make: (directory: string) => Promise<string>,
+): Promise<string> {
+  await mkdir(dirname(place), { recursive: true });
+  const directory = await mkdtemp(join(dirname(place), "making-"));
+  await reaper.removeAtEnd(directory);
+  try {
+    const made = await make(directory);
+    await store(made);
+    await rename(made, place);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+  return place;
+}
+
+/** Without this a power failure could leave a part of the file under its final name. */
+async function store(file: string): Promise<void> {
+  const handle = await open(file);
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * The links that lead through Toxiproxy: from the client to each replica, and from each replica to its database and to
+ * the processor. Each replica has links of its own, so that a fault on one replica does not affect the others.
+ */
+
+import { settleAll } from "../../core/settle-all.ts";
+import type { FaultyLink } from "../../model/run/controls.ts";
+import type { LinkName } from "../../model/run/fault.ts";
+import type { Address } from "../../probes/address.ts";
+import type { Link, Toxiproxy } from "../toxiproxy/client.ts";
+import { LinkRelay } from "./link-relay.ts";
+
+interface Opened {
+  readonly link: Link;
+  /** Null: the traffic of the link is known otherwise. */
+  readonly relay: LinkRelay | null;
+}
+
+/** Leads straight to the server until Toxiproxy is there. */
+interface StandIn {
+  readonly name: LinkName;
+  readonly replica: number;
+  readonly address: Address;
+  readonly relay: LinkRelay;
+}
+
+type Entrance = Pick<Link, "host" | "port">;
+
+export class Links implements AsyncDisposable {
+  #toxiproxy: Toxiproxy | null;
+  readonly #links = new Map<string, Opened>();
+  readonly #standIns = new Map<string, StandIn>();
+
+  /** Null: Toxiproxy comes later, with `attach`. */
+  constructor(toxiproxy: Toxiproxy | null) {
+    this.#toxiproxy = toxiproxy;
+  }
+
+  /** Leads the links that replicas already use through a Toxiproxy on this machine. */
+  async attach(toxiproxy: Toxiproxy): Promise<void> {
+    this.#toxiproxy = toxiproxy;
+    for (const { name, replica, address, relay } of this.#standIns.values()) {
+      const exit = await LinkRelay.open(address);
+      const { host, port } = await this.#open(name, replica, entranceOf(exit), exit);
+      await relay.leadThrough({ host, port }, exit);
+    }
+  }
+
+  /** Opens a link from a client to a replica. The runner knows which requests it sends through it. */
+  toReplica(replica: number, address: Address): Promise<Link> {
+    return this.#open("client", replica, address, null);
+  }
+
+  /** Opens a link from a replica to a server, and counts its connections. */
+  async fromReplica(name: LinkName, replica: number, address: Address): Promise<Entrance> {
+    // A Toxiproxy on another machine cannot reach a relay on this one.
+    if (this.#toxiproxy?.isHere === false) return this.#open(name, replica, address, null);
+    const relay = await LinkRelay.open(address);
+    if (this.#toxiproxy !== null) return this.#open(name, replica, entranceOf(relay), relay);
+    this.#standIns.set(idOf(name, replica), { name, replica, address, relay });
+    return entranceOf(relay);
+  }
+
+  get(name: LinkName, replica: number): FaultyLink | null {
+    const opened = this.#links.get(idOf(name, replica));
+    if (opened === undefined) return null;
+    const { link } = opened;
+    const { relay } = this.#standIns.get(idOf(name, replica)) ?? opened;
+    return { add: link.add, cut: link.cut, hasCarried: () => relay === null || relay.connections > 0 };
+  }
+
+  async #open(name: LinkName, replica: number, address: Address, relay: LinkRelay | null): Promise<Link> {
+    const id = idOf(name, replica);
+    if (this.#toxiproxy === null) throw new Error(`the ${name} link cannot be opened before Toxiproxy is there`);
+    if (!("host" in address)) throw new Error(`the ${name} link cannot lead to the socket ${address.path}`);
+    const host = address.host.includes(":") ? `[${address.host}]` : address.host;
+    const link = await this.#toxiproxy.openLink({ name: id, upstream: `${host}:${address.port}` });
+    this.#links.set(id, { link, relay });
+    return link;
+  }
+
+  /** Toxiproxy ends its links itself. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const all = [...this.#standIns.values(), ...this.#links.values()];
+    await settleAll(all.map(async ({ relay }) => relay?.[Symbol.asyncDispose]()));
+  }
+}
+
+function entranceOf({ port }: LinkRelay): Entrance {
+  return { host: "127.0.0.1", port };
+}
+
+function idOf(name: LinkName, replica: number): string {
+  return `${name}-${replica}`;
+}

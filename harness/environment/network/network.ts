@@ -1,0 +1,62 @@
+/**
+ * The links between the parts of an environment that faults can touch. Idemproof does not wait for a Toxiproxy that
+ * must be fetched.
+ */
+import { Failure } from "../../core/fail.ts";
+import type { LinkState } from "../../model/run/scenario.ts";
+import type { EnvironmentOptions } from "../environment-options.ts";
+import type { Reaper } from "../process/reaper.ts";
+import type { Toxiproxy } from "../toxiproxy/client.ts";
+import { startToxiproxy } from "../toxiproxy/toxiproxy.ts";
+import { Links } from "./links.ts";
+
+export interface Network {
+  readonly links: Links | null;
+  /** `absent`: the run uses no links. While Toxiproxy is fetched, it is expected to come. */
+  readonly state: LinkState;
+  /** Says how Toxiproxy ended, or null while it runs. */
+  readonly ended: () => string | null;
+  /** Toxiproxy is being downloaded or built. */
+  readonly fetching?: Promise<Found>;
+}
+
+type Found = { readonly toxiproxy: Toxiproxy } | { readonly lacking: string };
+
+export const NO_NETWORK: Network = { links: null, state: "absent", ended: () => null };
+
+export const WITHOUT_TOXIPROXY: LinkState = { skip: "start.toxiproxy is false, so no network fault can be injected" };
+
+export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promise<Network> {
+  return new Promise((resolve, reject) => {
+    let toxiproxy: Toxiproxy | null = null;
+    const ended = (): string | null => toxiproxy?.ended() ?? null;
+    const fetching = find(reaper, options, () => resolve({ links: new Links(null), state: "there", ended, fetching }));
+    fetching.then((found) => {
+      if ("lacking" in found) return resolve({ ...NO_NETWORK, state: found });
+      toxiproxy = found.toxiproxy;
+      resolve({ links: new Links(toxiproxy), state: "there", ended });
+    }, reject);
+  });
+}
+
+/** The network as it is once Toxiproxy has come, or has turned out to be lacking. */
+export async function completed({ fetching, ...network }: Network): Promise<Network> {
+  if (fetching === undefined) return network;
+  const found = await fetching;
+  if ("lacking" in found) return { ...NO_NETWORK, state: found };
+  await network.links?.attach(found.toxiproxy);
+  return network;
+}
+
+/** Without Toxiproxy a run still runs the scenarios that need no links. */
+async function find(reaper: Reaper, options: EnvironmentOptions, onFetch: () => void): Promise<Found> {
+  const { toxiproxy: backend, logs, over } = options;
+  const signal = over === undefined ? options.signal : AbortSignal.any([options.signal, over]);
+  const choice = backend?.kind === "url" ? backend.url : backend?.kind;
+  try {
+    return { toxiproxy: await startToxiproxy(reaper, logs, { ...options, choice, signal, onFetch }) };
+  } catch (error) {
+    if (!(error instanceof Failure && error.code === "unavailable")) throw error;
+    return { lacking: error.message };
+  }
+}

@@ -1,0 +1,68 @@
+/** Notices a replica that has finished its start, and serves HTTP at another address than the one that it was given. */
+import { sendOnce } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import { listeningPorts } from "../process/listening-ports.ts";
+import { cpuMsOfGroup } from "../process/process-group.ts";
+import type { KeptProcess } from "../process/reaper.ts";
+import type { Endpoint } from "../sandbox/policy.ts";
+import { endOfLog, isOfOtherServer, portFix } from "../start/likely-fix.ts";
+import type { Names } from "../start/target-command.ts";
+
+const BETWEEN_LOOKS_MS = 1_000;
+/** A service may open a port for metrics long before its own. While it starts, it uses the processor. */
+const IDLE_SHARE = 0.1;
+const IDLE_LOOKS = 2;
+/** For a service that is never idle, and for a system that does not tell. */
+const LOOKS_MAX = 15;
+const REQUEST_MS = 1_000;
+const AT_LOOPBACK: Readonly<Record<string, string>> = {
+  "0.0.0.0": "127.0.0.1",
+  "::": "[::1]",
+  "::1": "[::1]",
+  "127.0.0.1": "127.0.0.1",
+};
+
+export class OtherPort extends Failure {
+  /** How a target file writes that port: `8080`, or a name such as `${port.admin}`. `${port}`: only the host is wrong. */
+  readonly written: string;
+
+  constructor({ host, port }: Endpoint, names: Names, replica: number) {
+    const name = Object.keys(names).find((one) => /^(port|sharedPort)\b/.test(one) && names[one] === String(port));
+    const written = name === undefined ? String(port) : `\${${name}}`;
+    const problem =
+      name === "port"
+        ? `the service listens only at ${host}. Let it listen at 127.0.0.1`
+        : portFix(`listens on ${name === undefined ? "the fixed port " : ""}${written}`);
+    super("not-ready", problem, { service: { at: "start", replica } });
+    this.written = written;
+  }
+}
+
+/** Returns what to call while the replica's own port is closed. It sends requests only to ports of that process. */
+export function otherPortWatch(replica: number, signal: AbortSignal) {
+  let last = { at: performance.now(), cpuMs: 0 };
+  let [looks, idleLooks] = [0, 0];
+  return async ({ pid, log }: KeptProcess, names: Names): Promise<OtherPort | null> => {
+    if (performance.now() - last.at < BETWEEN_LOOKS_MS) return null;
+    const [before, now] = [last, { at: performance.now(), cpuMs: cpuMsOfGroup(pid) ?? Number.NaN }];
+    last = now;
+    const listening = await listeningPorts(pid);
+    looks = listening.length === 0 ? 0 : looks + 1;
+    idleLooks = looks > 0 && now.cpuMs - before.cpuMs < IDLE_SHARE * (now.at - before.at) ? idleLooks + 1 : 0;
+    if (idleLooks < IDLE_LOOKS && looks < LOOKS_MAX) return null;
+    // It may have opened its own port since the last check.
+    if (listening.some(({ host, port }) => String(port) === names["port"] && host !== "::1")) return null;
+    const text = await endOfLog(log);
+    for (const one of listening)
+      if (!isOfOtherServer(text, one.port) && (await servesHttp(one, signal)))
+        return new OtherPort(one, names, replica);
+    return null;
+  };
+}
+
+async function servesHttp({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
+  if (!(host in AT_LOOPBACK)) return false;
+  const request = { method: "GET", path: "/", headers: {}, body: "" };
+  const url = new URL(`http://${AT_LOOPBACK[host]}:${port}`);
+  return (await sendOnce(url, request, { timeoutMs: REQUEST_MS, signal })).kind === "responded";
+}

@@ -1,0 +1,42 @@
+/** Says why a replica is not ready while the run still waits for it. */
+import { messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { lastLines } from "../process/reaper.ts";
+import { endOfLog, fixLine } from "../start/likely-fix.ts";
+
+/** A start that is over by then needs no comment. */
+const QUIET_MS = 2_000;
+/** A slow start may log an error, or open another port, and still succeed. */
+const FIX_AFTER_MS = 10_000;
+/** Limit for errors whose text keeps changing. */
+const WARNINGS_MAX = 3;
+const ERROR_LINE = /(error|exception|\bfatal|\bpanic|refused)\b/i;
+/** Parts of a stack trace that name an error and do not say which. */
+const TRACE_LINE = /^\s*(at |File "|raise |throw |Emitted 'error' event|\(Background on this error)/;
+
+/** The replica listens, and responds with an error. */
+export class NotReadyResponse extends Error {}
+
+/** Returns what to call after each failed check. A port that is still closed is only progress. */
+export function readinessNews(name: string, onStep: (step: string) => void, fixIn: (log: string) => string | null) {
+  const shown = new Set<string>();
+  let warnings = 0;
+  const fixAt = performance.now() + FIX_AFTER_MS;
+  let nextAt = performance.now() + QUIET_MS;
+  return async (problem: unknown, log: string): Promise<void> => {
+    if (performance.now() < nextAt || warnings === WARNINGS_MAX) return;
+    nextAt = performance.now() + QUIET_MS;
+    const logged = (await lastLines(log))
+      .split("\n")
+      .findLast((line) => ERROR_LINE.test(line) && !TRACE_LINE.test(line));
+    // A replica that responds has the right port, and is past the errors of its start.
+    const fix = problem instanceof NotReadyResponse || performance.now() < fixAt ? null : fixIn(await endOfLog(log));
+    const news = `${name} is not ready yet: ${messageOf(problem)}${logged ? `; it logged: ${logged.trim()}` : ""}`;
+    const text = news.replaceAll(/\p{Cc}/gu, " ") + fixLine(fix);
+    if (shown.has(text)) return;
+    shown.add(text);
+    if (logged === undefined && fix === null && !(problem instanceof NotReadyResponse)) return onStep(text);
+    warnings += 1;
+    warn(text);
+  };
+}

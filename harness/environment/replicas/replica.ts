@@ -1,0 +1,278 @@
+/** One replica of the target: a process on ports of its own that faults can end and start again. */
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { lossInWords, sendOnce } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import { filledIn } from "../../core/placeholder.ts";
+import type { Variables } from "../../model/run/controls.ts";
+import { excerpt, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { accepts, freePort } from "../network/port.ts";
+import type { KeptProcess, Reaper } from "../process/reaper.ts";
+import { withConfigFiles } from "../start/config-files.ts";
+import { likelyFix } from "../start/likely-fix.ts";
+import { namedPorts } from "../start/start-names.ts";
+import { isRefused, type Readiness, startOnFreePort, untilReady } from "../start/start-on-free-port.ts";
+import { type CommandOptions, type Names, targetCommand } from "../start/target-command.ts";
+import { type OtherPort, otherPortWatch } from "./other-port.ts";
+import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
+
+/** Limit for one request to the ready path. */
+const READY_REQUEST_MS = 2_000;
+/** A replica that has not ended by then is killed, as a deployment does. */
+const STOP_MS = 5_000;
+const RESTART_MS = 500;
+/** A start can collide with the work of other replicas, as when it creates tables. A deployment then tries again too. */
+const RESTART_TRIES = 3;
+
+export interface Replica {
+  readonly url: URL;
+  readonly http2Url: URL | null;
+  /** What each `${name}` stands for in this replica. */
+  readonly names: Names;
+  /** The process that runs now. */
+  readonly process: KeptProcess;
+  /** A fault has ended the replica and has not started it again yet. */
+  readonly isKilled: boolean;
+  /** It ended by itself and is being started again. */
+  isComingBack: boolean;
+  /** Called when the replica has ended by itself after it was ready. */
+  onEnd: (() => void) | null;
+  /**
+   * Starts a replica again that ended by itself, as it was. Resolves to whether it is ready or a fault has taken over.
+   */
+  comeBack(): Promise<boolean>;
+  kill(): Promise<void>;
+  /** Asks the replica to end, and resolves when it has. */
+  stop(): Promise<void>;
+  /**
+   * Starts the replica again on the same ports, with these variables beside its own. Their `${names}` are filled in.
+   * Resolves when the replica is ready.
+   */
+  restart(env?: Variables): Promise<void>;
+  /** The time in the `Date` header of a response (RFC 9110 section 6.6.1), or null without one. */
+  clock(): Promise<Date | null>;
+}
+
+/** Runs replicas as containers instead of processes. */
+export interface ReplicaContainers {
+  /** The restart policy starts a replica again that ends before it is ready. */
+  readonly restartsAtStart: boolean;
+  /** The replica becomes reachable at the loopback port `names.port`. */
+  startReplica(number: number, names: Names, env: Variables): Promise<KeptProcess>;
+  hasEnded(number: number): boolean;
+}
+
+export interface ReplicaOptions extends CommandOptions {
+  readonly containers?: ReplicaContainers;
+  readonly logs: string;
+  readonly hasHttp2: boolean;
+  /** Any response to the ready path will do. */
+  readonly takesAnyResponse?: boolean;
+  /** The start fails as soon as a replica is seen to listen on another port. A run only says so, and waits. */
+  readonly endsAtOtherPort?: boolean;
+  /** What `${name}` stands for, beside the ports and the replica's number. */
+  readonly names: Names;
+  /** Names that stand for something else in one replica. */
+  readonly namesOfReplica?: (replica: number) => Names;
+  /** Whether a replica takes messages from a queue. */
+  readonly isConsuming?: (replica: number) => boolean;
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+export async function startReplica(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
+  const { containers, start, signal } = options;
+  const end = performance.now() + start.readyMs;
+  for (;;) {
+    try {
+      return await startOnce(reaper, options, number);
+    } catch (error) {
+      if (!containers?.restartsAtStart || !containers.hasEnded(number) || performance.now() > end) throw error;
+      await sleep(RESTART_MS, undefined, { signal });
+    }
+  }
+}
+
+function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
+  // The port in a container is the service's own choice.
+  const ports: string[] | undefined = options.containers ? undefined : [];
+  const watch = otherPortWatch(number, options.signal);
+  let started: Replica | undefined;
+  let elsewhere: OtherPort | null = null;
+  const fixIn = (log: string): string | null => elsewhere?.message ?? likelyFix(log, ports);
+  const news = readinessNews(`replica ${number}`, options.onStep, fixIn);
+  return startOnFreePort({
+    ...readinessOf(options, number),
+    fixIn,
+    onProblem: async (problem, log) => {
+      if (!isRefused(problem)) elsewhere = null;
+      else if (started && ports) elsewhere ??= await watch(started.process, started.names);
+      if (elsewhere !== null && options.endsAtOtherPort) throw elsewhere;
+      await news(problem, log);
+    },
+    start: async (port) => {
+      const names = await withConfigFiles(reaper, options.start, {
+        ...options.names,
+        ...options.namesOfReplica?.(number),
+        ...(await namedPorts(options.start, "port")),
+        port: String(port),
+        replica: String(number),
+        http2Port: options.hasHttp2 ? String(await freePort()) : "",
+      });
+      ports?.push(
+        ...Object.entries(names).flatMap(([name, value]) =>
+          /^(port|sharedPort|http2Port)\b/.test(name) && value ? value : [],
+        ),
+      );
+      const replica = new StartedReplica(reaper, options, number, names);
+      await replica.start();
+      started = replica;
+      return replica;
+    },
+    check: (replica) => replica.check(),
+  });
+}
+
+function readinessOf({ start, signal }: ReplicaOptions, number: number): Readiness {
+  return { name: `replica ${number}`, replica: number, readyMs: start.readyMs, readyMsKey: "start.readyMs", signal };
+}
+
+class StartedReplica implements Replica {
+  readonly url: URL;
+  readonly http2Url: URL | null;
+  readonly names: Names;
+  isKilled = false;
+  isComingBack = false;
+  onEnd: (() => void) | null = null;
+  readonly #reaper: Reaper;
+  readonly #options: ReplicaOptions;
+  readonly #number: number;
+  #process: KeptProcess | null = null;
+  /** The variables of the last start, beside its own. */
+  #added: Variables = {};
+
+  constructor(reaper: Reaper, options: ReplicaOptions, number: number, names: Names) {
+    this.#reaper = reaper;
+    this.#options = options;
+    this.#number = number;
+    this.names = names;
+    const { port, http2Port } = names;
+    this.url = new URL(`http://127.0.0.1:${port}`);
+    this.http2Url = http2Port === "" ? null : new URL(`http://127.0.0.1:${http2Port}`);
+  }
+
+  get process(): KeptProcess {
+    if (this.#process === null) throw new Error(`replica ${this.#number} was never started`);
+    return this.#process;
+  }
+
+  async start(env: Variables = {}): Promise<void> {
+    this.#added = env;
+    const process = await (this.#options.containers?.startReplica(this.#number, this.names, env) ?? this.#spawn(env));
+    this.#process = process;
+    void process.exited.then(() => {
+      if (process === this.#process && !this.isKilled && !this.isComingBack) this.onEnd?.();
+    });
+  }
+
+  /** Throws while the ready path does not respond with a 2xx, or nothing listens on the second port. */
+  async check(): Promise<void> {
+    const { start, secrets, isConsuming, takesAnyResponse = false } = this.#options;
+    const { ready } = start;
+    if (ready === undefined) {
+      if (isConsuming?.(this.#number)) return;
+      throw new Error("it does not consume from a queue yet, expected a consumer at the broker in ${amqp}");
+    }
+    const outcome = await this.#askReady(ready);
+    if (outcome.kind !== "responded") {
+      throw new Error(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
+    }
+    const { status } = outcome;
+    if (!takesAnyResponse && status !== start.readyStatus && (status < 200 || status > 299)) {
+      const body = excerpt(redacted(outcome.body.text, secrets));
+      throw new NotReadyResponse(`${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`);
+    }
+    if (this.http2Url === null || (await accepts(Number(this.http2Url.port)))) return;
+    throw new Error(`${ready} got a response, but nothing listens at \${http2Port} (${this.http2Url.port})`);
+  }
+
+  async kill(): Promise<void> {
+    this.isKilled = true;
+    await this.process.signal("SIGKILL");
+    await this.process.exited;
+  }
+
+  async stop(): Promise<void> {
+    if (this.process.exit !== null) return;
+    this.isKilled = true;
+    await this.process.signal("SIGTERM");
+    const timer = new AbortController();
+    const late = sleep(STOP_MS, true, { signal: timer.signal }).catch(() => false);
+    const isLate = await Promise.race([this.process.exited.then(() => false), late]).finally(() => timer.abort());
+    if (isLate) await this.kill();
+  }
+
+  async restart(env?: Variables): Promise<void> {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await this.#restartOnce(env);
+      } catch (error) {
+        const hasFailedByItself = this.isKilled && Boolean(this.process.exit?.code);
+        if (tries === RESTART_TRIES || !hasFailedByItself || !(error instanceof Failure)) throw error;
+        this.#options.onStep(`replica ${this.#number} ended during its restart, so it is started once more`);
+        await sleep(RESTART_MS, undefined, { signal: this.#options.signal });
+      }
+    }
+  }
+
+  async #restartOnce(env?: Variables): Promise<void> {
+    await this.start(env);
+    await untilReady(this.process, () => this.check(), readinessOf(this.#options, this.#number));
+    this.isKilled = false;
+  }
+
+  async comeBack(): Promise<boolean> {
+    const ended = this.process;
+    // A fault that restarts replicas may have been quicker.
+    if (this.isKilled || ended.exit === null) return true;
+    try {
+      await this.#restartOnce(this.#added);
+      return true;
+    } catch {
+      // One that runs and is not ready would keep the port.
+      if (!this.isKilled && this.process.exit === null) {
+        await this.process.signal("SIGKILL");
+        await this.process.exited;
+      }
+      return this.isKilled;
+    }
+  }
+
+  async clock(): Promise<Date | null> {
+    const { ready } = this.#options.start;
+    if (ready === undefined) return null;
+    const outcome = await this.#askReady(ready);
+    const date = outcome.kind === "responded" ? new Date(outcome.headers["date"] ?? "") : null;
+    return date === null || Number.isNaN(date.getTime()) ? null : date;
+  }
+
+  #spawn(env: Variables): Promise<KeptProcess> {
+    const { start, logs } = this.#options;
+    const command = targetCommand(
+      this.#options,
+      start.command ?? "",
+      this.names,
+      join(logs, `replica-${this.#number}.log`),
+    );
+    const added = Object.entries(env).map(([name, text]) => [name, filledIn(text, this.names)]);
+    return this.#reaper.start({ ...command, env: { ...command.env, ...Object.fromEntries(added) } });
+  }
+
+  #askReady(ready: string): Promise<Outcome> {
+    const { signal } = this.#options;
+    const [method = "GET", path = "/"] = ready.split(" ");
+    const request: HttpRequest = { method, path, headers: {}, body: "" };
+    return sendOnce(this.url, request, { timeoutMs: READY_REQUEST_MS, signal });
+  }
+}

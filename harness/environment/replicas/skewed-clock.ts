@@ -1,0 +1,49 @@
+/**
+ * Moves the clock of one process with libfaketime, a library that is loaded before all others. It is looked for where
+ * Debian, Ubuntu, Fedora, and a build from source install it.
+ */
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import type { Variables } from "../../model/run/controls.ts";
+
+/** Everything that a target keeps for hours, or for a day, expires by such a clock. */
+const SKEW_HOURS = 25;
+const LIBRARIES = "/usr/lib";
+/** The variant for processes with threads. */
+const LIBRARY = join("faketime", "libfaketimeMT.so.1");
+
+/** The environment variables that move the clock. Null: this machine has no libfaketime. */
+export function skewedClock(library = libraryFound()): Variables | null {
+  if (library === null) return null;
+  // This also moves the monotonic clock, but timers still take their usual time. FAKETIME_DONT_FAKE_MONOTONIC would
+  // leave that clock alone, but then libfaketime 0.9.10 refuses every wait until a moment of it, and Python sleeps that
+  // way.
+  return { LD_PRELOAD: library, FAKETIME: `+${SKEW_HOURS}h` };
+}
+
+/** Whether the clock that showed this time was moved. */
+export function isSkewed(shown: Date, now: Date): boolean {
+  return shown.getTime() - now.getTime() > (SKEW_HOURS / 2) * 3_600_000;
+}
+
+/** What our clock showed when a replica's clock, moved or not, showed this recent time. */
+export function unskewedMs(shownMs: number): number {
+  return isSkewed(new Date(shownMs), new Date()) ? shownMs - SKEW_HOURS * 3_600_000 : shownMs;
+}
+
+function libraryFound(): string | null {
+  const folders = [...foldersIn(LIBRARIES), LIBRARIES, "/usr/lib64", "/usr/local/lib"];
+  return folders.map((folder) => join(folder, LIBRARY)).find((path) => existsSync(path)) ?? null;
+}
+
+/** Debian has one folder for each architecture. */
+function foldersIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && entry.name.includes("-linux-"))
+      .map(({ name }) => join(folder, name));
+  } catch {
+    // Other systems do not have the folder.
+    return [];
+  }
+}

@@ -1,0 +1,55 @@
+/** Warns if a target gets a live Stripe key. A client that passes the stand-in would then move real money. */
+import { readFile } from "node:fs/promises";
+import { resolve } from "node:path";
+import { warn } from "../../core/warning.ts";
+import type { Target } from "../../model/target/target.ts";
+import { templatesOf } from "../../model/target/target-start.ts";
+import { type Project, variablesOf } from "../compose/project.ts";
+import { ownEnvironment } from "../process/reaper.ts";
+
+/** Secret and restricted keys. A publishable key cannot charge. */
+const LIVE_KEY = /(?<![a-z])[sr]k_live_[a-z0-9]/i;
+/** Frameworks load these by themselves. */
+const ENV_FILES = [".env", ".env.local"];
+
+/** Each environment of a run would find the same keys. */
+const warned = new Set<string>();
+
+export async function warnOfLiveKeys(target: Target, project?: Project): Promise<void> {
+  const places = (await liveKeyPlaces(target, project)).join(", ");
+  if (places === "" || warned.has(places)) return;
+  warned.add(places);
+  warn(
+    `${target.file.name} gets a live Stripe key from ${places}. A call that does not reach a stand-in would move real money: replace the key with one such as sk_test_local`,
+  );
+}
+
+/** The names of the places, never their values. */
+async function liveKeyPlaces({ file: { start }, directory }: Target, project?: Project): Promise<readonly string[]> {
+  if (start === undefined) return [];
+  const inherited = Object.entries(ownEnvironment()).filter(([name]) => !(name in start.env));
+  const ofServices = Object.entries(project?.services ?? {}).flatMap(([service, definition]) =>
+    Object.entries(variablesOf(definition))
+      .filter(([name]) => service !== start.compose?.service || !(name in start.env))
+      .map(([name, text]) => [`${name} of the service ${service}`, text]),
+  );
+  const ofFiles = ENV_FILES.map(async (name) => {
+    // Most targets have no such file.
+    const text = await readFile(resolve(directory, start.directory ?? ".", name), "utf8").catch(() => "");
+    const lines = [...text.matchAll(/^\s*(?:export\s+)?(\w+)\s*=(.*)$/gm)];
+    // A variable that is set wins over the file.
+    return lines.flatMap(([, variable = "", value]) =>
+      variable in start.env ? [] : [[`${variable} in ${name}`, value]],
+    );
+  });
+  const { env, command, seed, prepare, beside, redeploy } = start;
+  const others = Object.entries({ command, seed, prepare, beside, redeploy, files: templatesOf(start) });
+  const texts = [
+    ...Object.entries(env).map(([name, text]) => [`start.env.${name}`, text]),
+    ...others.map(([key, value]) => [`start.${key}`, JSON.stringify(value)]),
+    ...ofServices,
+    ...(project ? [] : inherited.map(([name, text]) => [`the variable ${name} of this shell`, text])),
+    ...(project ? [] : (await Promise.all(ofFiles)).flat()),
+  ];
+  return texts.flatMap(([place = "", text = ""]) => (LIVE_KEY.test(text) ? place : []));
+}

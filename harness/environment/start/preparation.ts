@@ -1,0 +1,72 @@
+/** What runs before the replicas start: `install` and `migrate` once for a run, and `prepare` for each environment. */
+import { stat } from "node:fs/promises";
+import { resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { namesIn } from "../../core/placeholder.ts";
+import type { Target } from "../../model/target/target.ts";
+import type { SharedStack } from "../compose/shared-stack.ts";
+import type { Stack } from "../compose/stack.ts";
+import type { EnvironmentOptions } from "../environment-options.ts";
+import { type MigrationOptions, SharedMigration } from "../migration/shared-migration.ts";
+import type { Reaper } from "../process/reaper.ts";
+import { withConfigFiles } from "./config-files.ts";
+import { runStep, type StepOptions } from "./start-step.ts";
+
+/** The environments of one run share it. */
+export class Preparation {
+  readonly #migration = new SharedMigration();
+  #installed: Promise<void> | null = null;
+  #stack: Promise<SharedStack> | null = null;
+
+  /** `install` runs first, because the build may need its result. Null: the target has no compose file. */
+  async openStack(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<Stack | null> {
+    const { file, directory: base } = target;
+    const { start } = file;
+    if (start?.compose === undefined) return null;
+    const directory = resolve(base, start.directory ?? ".");
+    await this.install(reaper, target, options);
+    this.#stack ??= import("../compose/shared-stack.ts").then(({ SharedStack }) => new SharedStack());
+    return (await this.#stack).open(
+      reaper,
+      {
+        file,
+        start,
+        compose: start.compose,
+        isBench: options.isBench ?? false,
+        showsChanges: options.showsChanges ?? false,
+      },
+      directory,
+      options,
+    );
+  }
+
+  /** It runs in the user's folder, so that its downloads serve the next run too. */
+  async install(
+    reaper: Reaper,
+    { file: { start }, directory: base }: Target,
+    options: EnvironmentOptions,
+  ): Promise<void> {
+    if (start === undefined) return;
+    const directory = resolve(base, start.directory ?? ".");
+    this.#installed ??= install(reaper, { ...options, start, directory, names: {} });
+    await this.#installed;
+  }
+
+  async apply(reaper: Reaper, given: MigrationOptions, onMigrated?: () => Promise<void>): Promise<void> {
+    this.#installed ??= install(reaper, given);
+    await this.#installed;
+    const options = { ...given, names: await withConfigFiles(reaper, given.start, given.names) };
+    await this.#migration.apply(reaper, options);
+    await onMigrated?.();
+    await runStep(reaper, options, "prepare", options.start.prepare);
+  }
+}
+
+/** It gets no variable that belongs to one environment, and no sandbox, because it downloads packages. */
+async function install(reaper: Reaper, options: StepOptions): Promise<void> {
+  const { start, directory } = options;
+  const found = await stat(directory).catch(() => null);
+  if (!found?.isDirectory()) throw new Failure("usage", `start.directory: found no folder ${directory}`);
+  const env = Object.fromEntries(Object.entries(start.env).filter(([, text]) => namesIn(text).length === 0));
+  await runStep(reaper, { ...options, start: { ...start, env }, names: {}, sandbox: null }, "install", start.install);
+}

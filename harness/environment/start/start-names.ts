@@ -1,0 +1,67 @@
+/** Which `${names}` a target's `start` uses, and the values of those that are not the URL of a server. */
+import { unescape as decoded } from "node:querystring";
+import { hostOf } from "../../core/host.ts";
+import { namesIn, type URL_PARTS, withoutParts } from "../../core/placeholder.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import { forwardUrl } from "../../model/target/target-dependencies.ts";
+import { migrationOf, templatesOf } from "../../model/target/target-start.ts";
+import { freePort } from "../network/port.ts";
+import type { Names, TargetStart } from "./target-command.ts";
+
+const DEFAULT_PORTS: Names = { postgres: "5432", mysql: "3306", redis: "6379", amqps: "5671", amqp: "5672" };
+
+export function usedNames(start: TargetStart): ReadonlySet<string> {
+  return withoutParts(namesByPart(start).flat());
+}
+
+/** Does a command, or a map of variables, have only one of the user and the password of this store? */
+export function hasHalfLogin(start: TargetStart, store: string): boolean {
+  return namesByPart(start).some((names) => names.includes(`${store}.user`) !== names.includes(`${store}.password`));
+}
+
+function namesByPart(start: TargetStart): readonly (readonly string[])[] {
+  const commands = [migrationOf(start)?.command, start.prepare, start.command, start.seed, start.baseline?.command];
+  const maps = [start.beside, start.env, start.baseline?.env, start.redeploy?.env, templatesOf(start)];
+  return [
+    ...commands.map((text = "") => namesIn(text)),
+    ...maps.map((map = {}) => Object.values(map).flatMap((text) => namesIn(text))),
+  ];
+}
+
+/** A free port for each name of this kind, such as `port.admin`. */
+export async function namedPorts(start: TargetStart, kind: "port" | "sharedPort"): Promise<Names> {
+  const ports: Record<string, string> = {};
+  for (const name of usedNames(start)) if (name.startsWith(`${kind}.`)) ports[name] = String(await freePort());
+  return ports;
+}
+
+/** The file, with these ports in the `forward` of each dependency. */
+export function withForwardPorts(file: TargetFile, ports: Names): TargetFile {
+  if (file.dependencies === undefined) return file;
+  const filled = Object.entries(file.dependencies).map(([name, one]) => [
+    name,
+    one.forward === undefined ? one : { ...one, forward: forwardUrl(one.forward, ports) },
+  ]);
+  return { ...file, dependencies: Object.fromEntries(filled) };
+}
+
+/** Adds the parts of each URL. They follow the URL, so a replica's `${postgres.port}` is that of its store proxy. */
+export function withUrlParts(names: Names): Names {
+  const parts = Object.entries(names)
+    .filter(([, value]) => value.includes("://") && URL.canParse(value))
+    .flatMap(([name, url]) => Object.entries(partsOf(new URL(url))).map(([part, value]) => [`${name}.${part}`, value]));
+  return { ...Object.fromEntries(parts), ...names };
+}
+
+/** Parameters win over the same parts before the path, as in libpq. */
+function partsOf(url: URL): Record<(typeof URL_PARTS)[number], string> {
+  const { searchParams, protocol } = url;
+  const [, defaultPort = ""] = Object.entries(DEFAULT_PORTS).find(([scheme]) => protocol.startsWith(scheme)) ?? [];
+  return {
+    host: searchParams.get("host") ?? decoded(hostOf(url)),
+    port: searchParams.get("port") ?? (url.port || defaultPort),
+    user: searchParams.get("user") ?? decoded(url.username),
+    password: searchParams.get("password") ?? decoded(url.password),
+    database: decoded(url.pathname.slice(1)) || (protocol.startsWith("redis") ? "0" : ""),
+  };
+}

@@ -1,0 +1,126 @@
+/** Starts a server on a free port of loopback and waits until it is ready. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure, messageOf, type ServiceTrouble } from "../../core/fail.ts";
+import { unlessAborted } from "../abort.ts";
+import { freePort, isPortTaken } from "../network/port.ts";
+import { exitInWords } from "../process/exit-in-words.ts";
+import { type KeptProcess, lastLines } from "../process/reaper.ts";
+import { endOfLog, fixLine } from "./likely-fix.ts";
+
+/** Limit for servers that find every port taken. */
+const TRIES_MAX = 3;
+/** The pause grows with the wait, so that the checks take no processor time from a slow start. */
+const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
+
+const SILENT = "it neither listens nor logs. Check that the command starts the server, and on the port ${port}";
+
+export interface Readiness {
+  /** The server in messages, such as "PostgreSQL". */
+  readonly name: string;
+  /** Its number, if the server is a replica of the target. */
+  readonly replica?: number;
+  readonly readyMs: number;
+  /** Where the user can change `readyMs`, such as `start.readyMs`. */
+  readonly readyMsKey?: string;
+  readonly signal: AbortSignal;
+  /** For a replica: what its log suggests to change. */
+  readonly fixIn?: (log: string) => string | null;
+  /** Called after each check that failed. */
+  readonly onProblem?: (problem: unknown, log: string) => Promise<void>;
+}
+
+export interface ServerStart<Server> extends Readiness {
+  /** `tries` counts from 1. */
+  start(port: number, tries: number): Promise<Server>;
+  /** Asks the server once. Throws while it is not ready, and says why. */
+  check(server: Server): Promise<void>;
+}
+
+/** Another process may take the port before the server listens there. Then the server is started on another port. */
+export async function startOnFreePort<Server extends { readonly process: KeptProcess }>(
+  options: ServerStart<Server>,
+): Promise<Server> {
+  for (let tries = 1; ; tries += 1) {
+    const server = await options.start(await freePort(), tries);
+    try {
+      await untilReady(server.process, () => options.check(server), options);
+      return server;
+    } catch (error) {
+      options.signal.throwIfAborted();
+      const { exit, log } = server.process;
+      const isTaken = exit !== null && isPortTaken(await lastLines(log));
+      if (tries === TRIES_MAX || !isTaken) throw error;
+    }
+  }
+}
+
+/** Throws when the process ends first, or is not ready in time. */
+export async function untilReady(
+  process: KeptProcess,
+  check: () => Promise<void>,
+  { name, replica, readyMs, readyMsKey, signal, onProblem, fixIn }: Readiness,
+): Promise<void> {
+  const began = performance.now();
+  const service = (isLate: boolean) =>
+    replica === undefined ? undefined : ({ at: "start", replica, isLate } as const);
+  for (;;) {
+    const problem = await unlessAborted(signal, problemOf(check));
+    // The response may come from another process that took the port first. Then this one ends.
+    if (problem === null && process.exit === null) return;
+    if (process.exit !== null) {
+      const how = `${exitInWords(process.exit)}${process.exit.code === 0 ? whyEnded(await endOfLog(process.log)) : ""}`;
+      throw await notReady(`${name} ended with ${how} before it was ready`, process, problem, {
+        service: service(false),
+        fixIn,
+      });
+    }
+    const waitedMs = performance.now() - began;
+    if (waitedMs > readyMs) {
+      const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
+      throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem, {
+        service: service(true),
+        fixIn: fixIn && ((log) => fixIn(log) ?? (log.trim() === "" && isRefused(problem) ? SILENT : null)),
+      });
+    }
+    await onProblem?.(problem, process.log);
+    const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
+    await sleep(Math.min(maxMs, Math.max(minMs, waitedMs * shareOfWait)), undefined, { signal });
+  }
+}
+
+function whyEnded(log: string): string {
+  const hasUsage = /^\s*(usage|(available )?commands)\b.*:/im.test(log);
+  return hasUsage
+    ? " (it printed its usage: check the program and its arguments)"
+    : " (the command must stay in the foreground)";
+}
+
+function problemOf(check: () => Promise<void>): Promise<unknown> {
+  return check().then(
+    () => null,
+    (error: unknown) => error,
+  );
+}
+
+export function isRefused(problem: unknown): boolean {
+  return messageOf(problem).includes("ECONNREFUSED");
+}
+
+async function notReady(
+  what: string,
+  { log }: KeptProcess,
+  cause: unknown,
+  { service, fixIn }: { readonly service: ServiceTrouble | undefined; readonly fixIn: Readiness["fixIn"] | undefined },
+): Promise<Failure> {
+  const lines = await lastLines(log);
+  const text = await endOfLog(log);
+  const fix = fixLine(fixIn?.(text) ?? null);
+  return new Failure("not-ready", `${what}${poolerHint(text)}; its last lines:\n${lines}${fix}`, { cause, service });
+}
+
+/** A stack trace of the target can hide it. */
+export function poolerHint(log: string): string {
+  const [, setting] = /unsupported startup parameter(?: in options)?: (\w+)/.exec(log) ?? [];
+  if (setting === undefined) return "";
+  return `: the pooler in front of the database refuses the setting ${setting} (give --database the URL of the server itself, or name the setting in PgBouncer's ignore_startup_parameters)`;
+}

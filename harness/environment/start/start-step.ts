@@ -1,0 +1,43 @@
+/** Runs a command of `start` that must end with exit code 0 before the start goes on. */
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { unlessAborted } from "../abort.ts";
+import { exitInWords } from "../process/exit-in-words.ts";
+import { lastLines, type Reaper } from "../process/reaper.ts";
+import { endOfLog, fixLine, likelyFix } from "./likely-fix.ts";
+import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
+
+export interface StepOptions extends CommandOptions {
+  readonly logs: string;
+  readonly names: Names;
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+export async function runStep(
+  reaper: Reaper,
+  options: StepOptions,
+  step: "install" | "migrate" | "prepare" | "seed",
+  command: string | undefined,
+): Promise<void> {
+  if (command === undefined) return;
+  const { start, secrets, signal } = options;
+  signal.throwIfAborted();
+  options.onStep(`running start.${step}`);
+  const log = join(options.logs, `${step}.log`);
+  const process = await reaper.start(targetCommand(options, command, options.names, log));
+  const timer = new AbortController();
+  const late = sleep(start.prepareMs, null, { signal: timer.signal }).catch(() => null);
+  const exit = await unlessAborted(signal, Promise.race([process.exited, late])).finally(() => timer.abort());
+  if (exit?.code === 0) return;
+  const how =
+    exit === null ? `was not done within ${start.prepareMs} ms (start.prepareMs)` : `ended with ${exitInWords(exit)}`;
+  throw new Failure(
+    "not-ready",
+    `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${await lastLines(log)}${fixLine(likelyFix(await endOfLog(log)))}`,
+    // An installation uses no store, and a step that hangs would hang for as long again.
+    { step, service: step === "install" || exit === null ? undefined : { at: "step" } },
+  );
+}

@@ -1,0 +1,100 @@
+/** Finds the request that has sent a statement, by the key, the marker, or the id of a resource among its values. */
+
+import { NameIndex, type NameOwner } from "../../model/run/name-index.ts";
+import { namesOfKey } from "../../model/target/key-forms.ts";
+import type { Attempt } from "../../model/target/operation.ts";
+
+/** Markers of a run, UUIDs, and hashes. */
+const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
+/** A shorter id may equal an amount or another value by chance. */
+const DISTINCT_CHARACTERS = 8;
+
+export interface Sender extends Pick<Attempt, "key" | "reference" | "endpoint"> {
+  /** Values from its `setup` that no other operation has. */
+  readonly ids?: readonly string[];
+}
+
+/** In lower case: the texts that occur only in this request's statements and rows. */
+export function distinctNamesOf({ key, reference, ids = [] }: Sender): readonly string[] {
+  const names = [reference, ...(key === null ? [] : namesOfKey(key)), ...ids];
+  return names.filter(isDistinct).map((name) => name.toLowerCase());
+}
+
+/** The duplicates of a request have the same owner. */
+export function ownerIn({ key, reference }: NameOwner): string {
+  return key ?? reference;
+}
+
+export class RequestNames {
+  /** A name counts only as a whole: a key that contains the UUID of another key must not take its statements. */
+  readonly #index = new NameIndex(wordsIn, (name) => [name.toLowerCase()]);
+  readonly #endpoints = new Map<string, string>();
+  /** Ids have no common form, so each one is searched for, and only while its request is in flight. */
+  readonly #inFlight = new Set<{ readonly owner: string; readonly ids: readonly string[] }>();
+
+  /** Call the returned function when the request has ended. */
+  expect(sender: Sender): () => void {
+    const owner = ownerIn(sender);
+    this.#index.note(sender, null);
+    for (const id of sender.ids ?? []) this.#index.noteIds(sender, id);
+    this.#endpoints.set(owner, sender.endpoint);
+    // A key that was cut to the contract's length is no longer a UUID.
+    const isOddKey = isDistinct(owner) && owner.search(NAMES) < 0;
+    const request = { owner, ids: [...(sender.ids ?? []), ...(isOddKey ? [owner] : [])] };
+    if (request.ids.length > 0) this.#inFlight.add(request);
+    return () => void this.#inFlight.delete(request);
+  }
+
+  endpointOf(owner: string): string {
+    return this.#endpoints.get(owner) ?? "";
+  }
+
+  ownerOf(values: string): string | null {
+    for (const { byMarker, byKey, byId } of this.#index.ownersOf(values)) {
+      // Of several requests with one name, the latest is the likeliest to be in flight.
+      const latest = byMarker.at(-1) ?? byKey.at(-1) ?? byId.at(-1);
+      if (latest !== undefined) return ownerIn(latest);
+    }
+    return this.#onlyOwnerWith((id) => isDistinct(id) && isWordOf(values, id));
+  }
+
+  /** By a short id, such as a serial number. */
+  likelyOwnerOf(values: string): string | null {
+    return this.#onlyOwnerWith((id) => isWordOf(values, id));
+  }
+
+  #onlyOwnerWith(isThere: (id: string) => boolean): string | null {
+    const [first = null, second] = new Set(
+      [...this.#inFlight].flatMap(({ owner, ids }) => (ids.some(isThere) ? [owner] : [])),
+    );
+    return second === undefined ? first : null;
+  }
+}
+
+function wordsIn(values: string): readonly string[] {
+  return (
+    withBytesAsText(values)
+      .match(NAMES)
+      ?.map((name) => name.toLowerCase()) ?? []
+  );
+}
+
+/** A stored response often has the type `bytea`, which drivers write as `\x` and hex digits. */
+function withBytesAsText(values: string): string {
+  return values.replace(
+    /\\x((?:[0-9a-f]{2}){16,})/gi,
+    (all, hex) => `${all} ${Buffer.from(hex, "hex").toString("latin1")}`,
+  );
+}
+
+function isDistinct(name: string): boolean {
+  return name.length >= DISTINCT_CHARACTERS;
+}
+
+/** 12 is not a word of `$12`, `120`, `1.12`, or a time of day. */
+function isWordOf(values: string, id: string): boolean {
+  const before = isDistinct(id) ? "" : "(?<![\\w$.-]|\\d:)";
+  return (
+    values.includes(id) && new RegExp(`${before}${id.replace(/\W/g, "\\$&")}(?![a-zA-Z0-9]|[.:-]\\d)`).test(values)
+  );
+}

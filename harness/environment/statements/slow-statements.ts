@@ -1,0 +1,44 @@
+/** Makes a request slow by holding one of its statements in the store proxy. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Passing } from "../../store-proxy/statement-watch.ts";
+
+/** For each replica. Each held request has a connection, and other requests need some too. */
+const HELD_MAX = 4;
+const LOOK_EVERY_MS = 20;
+
+export class SlowStatements {
+  /** Keys whose first request was held. Its duplicates may send the same statement, and need no time of their own. */
+  readonly #slowed = new Set<string>();
+  readonly #awaited = new Map<string, () => void>();
+  readonly #held = new Map<number, number>();
+  readonly #paused: ReadonlySet<number>;
+  /** Is added to each hold. A repeat sets it, so that its next steps find the request in flight. */
+  extraMs = 0;
+
+  /** `paused`: the replicas that are paused at each moment. */
+  constructor(paused: ReadonlySet<number>) {
+    this.#paused = paused;
+  }
+
+  /** Resolves when a request with one of these keys is held, or when `ended` has settled. */
+  async untilHeld(keys: readonly string[], ended: Promise<unknown>): Promise<void> {
+    const held = new Promise<void>((resolve) => {
+      for (const key of keys) this.#awaited.set(key, resolve);
+    });
+    if (!keys.some((key) => this.#slowed.has(key))) await Promise.race([held, ended]);
+    for (const key of keys) this.#awaited.delete(key);
+  }
+
+  /** Resolves when the statement may go on. */
+  async hold(owner: string, { replica, step }: Passing, ms: number): Promise<void> {
+    const held = this.#held.get(replica) ?? 0;
+    if (held >= HELD_MAX || this.#slowed.has(owner)) return;
+    this.#slowed.add(owner);
+    this.#awaited.get(owner)?.();
+    this.#held.set(replica, held + 1);
+    await sleep(ms + this.extraMs);
+    // The hold stands for work in the process, and a paused process does none. But a database commits a single write by itself.
+    while (!step.isSplitCommit && this.#paused.has(replica)) await sleep(LOOK_EVERY_MS, undefined, { ref: false });
+    this.#held.set(replica, (this.#held.get(replica) ?? 1) - 1);
+  }
+}

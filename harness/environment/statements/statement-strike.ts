@@ -1,0 +1,83 @@
+/** One fault that waits at the store proxy for a statement of the next request. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Injection } from "../../model/run/controls.ts";
+import type { LearnedPlace, StatementFault } from "../../model/run/statement-fault.ts";
+import type { HeldSession, Step } from "../../store-proxy/held-session.ts";
+import { type Decision, type Passing, type Position, shortName } from "../../store-proxy/statement-watch.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { placeName } from "./statement-places.ts";
+
+/** The target may send the statement a moment after its response. */
+const AFTER_RESPONSE_MS = 150;
+/** Most clients connect again within this time. Until then the next request may fail before it meets its own fault. */
+const RECONNECT_MS = 250;
+const LOOK_EVERY_MS = 10;
+
+export class StatementStrike {
+  readonly #fault: StatementFault;
+  readonly #number: number;
+  readonly #proxies: readonly StoreProxy[];
+  #aim: { readonly owner: string; readonly place: LearnedPlace | undefined } | null = null;
+  #passes = 0;
+  #hit: { readonly words: string; readonly hasRecovered: () => boolean; readonly at: number } | null = null;
+
+  /** `number`: that of the place among those of the request's operation, from 1. */
+  constructor(fault: StatementFault, number: number, proxies: readonly StoreProxy[]) {
+    this.#fault = fault;
+    this.#number = number;
+    this.#proxies = proxies;
+    for (const proxy of proxies) proxy.joinsReplies = fault === "reply-lost";
+  }
+
+  /** Only the first call counts. */
+  aimAt(owner: string, places: readonly LearnedPlace[]): void {
+    this.#aim ??= { owner, place: places[this.#number - 1] };
+  }
+
+  /** Null: this is not its statement. */
+  decide(passing: Passing, position: Position): Decision | null {
+    const { step, owner, name, replica } = passing;
+    const place = this.#aim?.place;
+    const isLoss = this.#fault === "reply-lost";
+    if (this.#hit !== null || place === undefined || position !== (isLoss ? "after" : "before")) return null;
+    if ((owner !== null && owner !== this.#aim?.owner) || !step.faults?.length) return null;
+    if (placeName({ name, statement: step.statement }) !== place.name) return null;
+    this.#passes += 1;
+    if (this.#passes < place.pass || !step.faults.includes(this.#fault)) return null;
+    const known = new Set(this.#sessionsOf(replica, step));
+    this.#hit = {
+      words: `${wordsFor(passing)} in ${step.session.database}`,
+      hasRecovered: () => !isLoss || this.#sessionsOf(replica, step).some((session) => !known.has(session)),
+      at: performance.now(),
+    };
+    return this.#fault === "reply-lost" ? "cut" : this.#fault;
+  }
+
+  /** Call it after the response. */
+  async end(): Promise<Injection> {
+    await until(() => this.#hit !== null, performance.now() + AFTER_RESPONSE_MS);
+    for (const proxy of this.#proxies) proxy.joinsReplies = false;
+    if (this.#hit === null) return { hasFired: false };
+    await until(this.#hit.hasRecovered, this.#hit.at + RECONNECT_MS);
+    return { hasFired: true, place: this.#hit.words };
+  }
+
+  #sessionsOf(replica: number, { session }: Step): readonly HeldSession[] {
+    const all = [...(this.#proxies[replica]?.sessions ?? [])];
+    return all.filter(({ database, isPreparing }) => database === session.database && !isPreparing);
+  }
+}
+
+function wordsFor({ name, step: { statement } }: Passing): string {
+  const [key] = statement.writes;
+  if (!statement.namesKeys) return shortName(name);
+  const verb = placeName({ name, statement });
+  if (verb !== "eval" && verb !== "multi") return shortName(name);
+  // The text has no values, which differ between requests.
+  const shown = statement.text.split(/;? /)[verb === "eval" ? 3 : 2];
+  return `${verb === "eval" ? "a script" : "a transaction"}${key === undefined || !shown ? "" : ` on \`${shown}\``}`;
+}
+
+async function until(isTrue: () => boolean, endMs: number): Promise<void> {
+  while (!isTrue() && performance.now() < endMs) await sleep(LOOK_EVERY_MS);
+}

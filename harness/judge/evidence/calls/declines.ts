@@ -1,0 +1,25 @@
+import type { History } from "../../../model/run/history.ts";
+import { siteOf } from "../../../model/run/outbound.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import { callsOf } from "./calls-of.ts";
+
+/** Is a decline final by the contract? Otherwise a retry may call the processor again. */
+export function keepsDeclines({ stored: { declined } }: Contract): boolean {
+  return declined !== "undocumented" && !declined.includes("released");
+}
+
+/** Did the processor or a dependency ever decline the operation? That can explain a refusal. */
+export function wasDeclined(history: History, reference: string): boolean {
+  return callsOf(history, reference).some(({ result }) => result === "declined");
+}
+
+/** A call was declined, and each call that was declined or failed took effect later. So no decline excuses a missing part. */
+export function hasOvercomeDecline(history: History, reference: string): boolean {
+  if (!wasDeclined(history, reference)) return false;
+  const calls = callsOf(history, reference);
+  return calls.every(
+    (call, index) =>
+      (call.result !== "declined" && call.result !== "failed") ||
+      calls.slice(index).some((later) => later.result === "executed" && siteOf(later) === siteOf(call)),
+  );
+}

@@ -1,0 +1,17 @@
+/** The question about a call that was repeated under a key that the target file does not declare. */
+import type { Question } from "../../../model/run/footprint.ts";
+import { keyLines, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
+
+/** Only the owner knows whether the provider has made one effect or two. */
+export function keyQuestion(who: string, call: Pick<OutboundCall, "dependency" | "route">): Question {
+  const { honoured, ignored } = keyLines(call.dependency);
+  return {
+    name: siteOf(call),
+    harms: ["twice"],
+    message: `${who} repeated ${siteOf(call)} with the same Idempotency-Key`,
+    choices: [
+      { when: `if ${call.dependency} honours that key`, line: honoured },
+      { when: "if it does not", line: ignored },
+    ],
+  };
+}

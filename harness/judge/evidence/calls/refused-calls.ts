@@ -1,0 +1,70 @@
+/** Calls that a dependency executed for an operation whose client was told that nothing happened. */
+import type { History } from "../../../model/run/history.ts";
+import { movesMoney, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
+import { acceptanceByReference } from "../effects/acceptance.ts";
+import type { ReferenceUse } from "../effects/reference-use.ts";
+import { faultReach } from "../excuses/fault-reach.ts";
+import { oncePerHistory } from "../once.ts";
+import { plainOperations } from "../responses/final-refusal.ts";
+import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
+import { wasDeclined } from "./declines.ts";
+import { type RouteCalls, routeCallsOf } from "./route-calls.ts";
+
+export interface RefusedCall {
+  readonly call: OutboundCall;
+  /** `question`: only the owner knows whether the call is a part of the operation. `excused`: a correct service may leave it. */
+  readonly weight: "proof" | "question" | "excused";
+}
+
+/** One for each route that a fault-free operation calls too. */
+export function refusedCallsOf(history: History, use: ReferenceUse): readonly RefusedCall[] {
+  const { allowed, rejections = [] } = acceptanceByReference(history).get(use.reference) ?? {};
+  if (allowed !== 0 || rejections.length === 0) return [];
+  return routeCallsOf(history, use.reference).flatMap((route) => {
+    const call = route.effects.findLast((one) => isAsInSuccess(route, one));
+    return call === undefined ? [] : { call, weight: weightOf(history, route, call) };
+  });
+}
+
+/** A mail about the failure has the route of a receipt, and another payload. */
+function isAsInSuccess({ site }: RouteCalls, { likeness, cut }: OutboundCall): boolean {
+  if (!site?.count) return false;
+  return cut === "after" || likeness === undefined || site.payloads === undefined || likeness in site.payloads;
+}
+
+function weightOf(history: History, { use, site }: RouteCalls, call: OutboundCall): RefusedCall["weight"] {
+  // The sender of a message delivers it again after any refusal.
+  if (history.run.isReceiver || !plainUses(history).has(use) || mayBeUndone(history, use, call)) return "excused";
+  if (movesMoney(call)) return "proof";
+  if (site?.isRequired === false || wasDeclined(history, use.reference) || !hasMetFault(history, use)) return "excused";
+  if (site?.isRequired) return "proof";
+  if (preparesPayment(history, call)) return "excused";
+  return call.cut === "after" ? "proof" : "question";
+}
+
+const plainUses = oncePerHistory((history) => new Set(plainOperations(history)));
+
+/** A later call to that dependency may take it back, if no success makes that call or if it has no tie. */
+function mayBeUndone(history: History, { reference }: ReferenceUse, call: OutboundCall): boolean {
+  const follows = (one: OutboundCall): boolean =>
+    one.dependency === call.dependency && one.at > call.at && one.result === "executed";
+  if (dependencyCallsOf(history, reference).some((one) => follows(one) && !usualSiteOf(history, one))) return true;
+  const { uncertain = [], calls = [] } = history.outbound ?? {};
+  // The window of a load has only the calls with a tie.
+  const untied = uncertain.includes(reference) ? calls.filter(({ tie }) => tie === undefined) : null;
+  return untied !== null && (untied.length === 0 || untied.some(follows));
+}
+
+/** Without a fault, the call may be the check that led to the refusal. */
+function hasMetFault(history: History, { reference, attempts }: ReferenceUse): boolean {
+  return (
+    dependencyCallsOf(history, reference).some(({ cut }) => cut !== undefined) ||
+    attempts.some((one) => faultReach(history).lastTouching(one) !== null)
+  );
+}
+
+/** Such as the customer that an operation creates before its charge. */
+function preparesPayment(history: History, call: OutboundCall): boolean {
+  const sites = history.outbound?.footprints[call.tie?.endpoint ?? ""] ?? [];
+  return sites.findIndex(movesMoney) > sites.findIndex((site) => siteOf(site) === siteOf(call));
+}

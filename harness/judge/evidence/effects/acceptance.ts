@@ -1,0 +1,99 @@
+/** Finds rejected operations, and how many effects the other operations may have. */
+
+import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
+import { isFinal } from "../../../model/run/retry-policy.ts";
+import { keepsDeclines, wasDeclined } from "../calls/declines.ts";
+import { ABOUT_THE_CALLER, explanationOf } from "../excuses/explanation.ts";
+import { faultReach } from "../excuses/fault-reach.ts";
+import { hasLeftItsKey } from "../excuses/slow-machine.ts";
+import { requestOf } from "../keys/key-scope.ts";
+import { oncePerHistory } from "../once.ts";
+import {
+  contractFor,
+  endpointOf,
+  hasResponse,
+  isConflict,
+  isKeyRefused,
+  isRejected,
+  isSuccess,
+} from "../responses/responses.ts";
+import { jobOf } from "./jobs.ts";
+import { isRemembered } from "./reference-use.ts";
+
+/** How many effects the attempts of one marker may have. */
+export interface Acceptance {
+  allowed: number;
+  /** The first final rejection of each operation that was rejected in all attempts or in the last one. */
+  readonly rejections: Recorded[];
+}
+
+export const acceptanceByReference = oncePerHistory((history): ReadonlyMap<string, Acceptance> => {
+  const byReference = new Map<string, Acceptance>();
+  for (const operation of history.operations) {
+    const account = byReference.get(operation.reference) ?? { allowed: 0, rejections: [] };
+    byReference.set(operation.reference, account);
+    const allowed = executionsAllowed(history, operation);
+    const rejection = allowed === 0 ? rejectionOf(history, operation) : undefined;
+    account.allowed += allowed;
+    if (rejection) account.rejections.push(rejection);
+  }
+  return byReference;
+});
+
+function rejectionOf(history: History, { attempts }: OperationRecord): Recorded | undefined {
+  return attempts.find((one) => isRejectedPermanently(history, one)) ?? attempts.find(hasResponse);
+}
+
+/**
+ * 1 for an operation that may have executed. Without a valid, unexpired key, each attempt that may have executed
+ * counts.
+ */
+function executionsAllowed(history: History, operation: OperationRecord): number {
+  const { attempts, kinds } = operation;
+  const isOneExecution =
+    kinds.every(({ key, malformed }) => key !== null && malformed === null) &&
+    isRemembered(history.contract, operation);
+  if (!isOneExecution) return attempts.filter((one) => mayHaveExecuted(history, one)).length;
+  return attempts.some((one) => mayHaveExecuted(history, one)) && !isRejectedInTheEnd(history, operation) ? 1 : 0;
+}
+
+/**
+ * A retry after all other attempts shows the outcome of the operation. The exception is a decline that releases the
+ * key: an attempt that its client has abandoned may then try again.
+ */
+function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: OperationRecord): boolean {
+  const { contract } = history;
+  const last = attempts.at(-1);
+  if (
+    last === undefined ||
+    explanationOf(history, last, ABOUT_THE_CALLER) !== null ||
+    !isRejectedPermanently(history, last)
+  )
+    return false;
+  if (wasDeclined(history, reference) && !keepsDeclines(contract)) return false;
+  const request = requestOf(contract, last.attempt);
+  return (
+    kinds.every((kind) => requestOf(contract, kind) === request) &&
+    attempts.every((one) => one === last || (one.completedAt < last.invokedAt && !isSuccess(history, one)))
+  );
+}
+
+function isRejectedPermanently(history: History, recorded: Recorded): boolean {
+  return isFinal(contractFor(history, recorded), recorded.outcome) && !mayHaveExecuted(history, recorded);
+}
+
+/**
+ * Only a refusal proves that nothing was executed. Other errors leave it open. So does "in progress" after a fault, or
+ * while the processor's outcome is unknown, because a background process may finish the work later.
+ */
+function mayHaveExecuted(history: History, recorded: Recorded): boolean {
+  if (jobOf(history, recorded)?.ending === "failed") return false;
+  if (recorded.outcome.kind === "refused" || isKeyRefused(history.contract, recorded)) return false;
+  if (isSuccess(history, recorded) || !hasResponse(recorded) || hasLeftItsKey(history.contract, recorded)) return true;
+  if (isConflict(history.contract, recorded) && mayFinishLater(history, recorded)) return true;
+  return !isRejected(history, recorded);
+}
+
+function mayFinishLater(history: History, recorded: Recorded): boolean {
+  return endpointOf(history, recorded).isDownstream || faultReach(history).lastTouching(recorded) !== null;
+}

@@ -1,0 +1,34 @@
+/** Ground truth outweighs similar bodies: a request that has its own effect was not treated as another one. */
+import type { History, Recorded } from "../../../model/run/history.ts";
+import { carries } from "../keys/key-group.ts";
+import { saySame } from "../responses/response-difference.ts";
+import { isSuccess, type RecordedResponse } from "../responses/responses.ts";
+import { effectCounter } from "./effect-counts.ts";
+
+/** Operations that share a marker need one effect each. False without ground truth. */
+export function hasOwnEffect(history: History, { attempt: { reference } }: Recorded): boolean {
+  const countOf = effectCounter(history);
+  if (countOf === null) return false;
+  const acknowledged = history.operations.filter(
+    (one) => one.reference === reference && one.attempts.some((attempt) => isSuccess(history, attempt)),
+  );
+  return countOf(reference) >= Math.max(1, acknowledged.length);
+}
+
+/**
+ * Is this the response to the operation with that marker? A cart lists earlier items, so the marker alone proves it only if
+ * the request left no effect of its own. Otherwise the body must be that operation's, and name no third one.
+ */
+export function showsResponseOf(history: History, responded: RecordedResponse, reference: string): boolean {
+  const { attempt, outcome } = responded;
+  const { text } = outcome.body;
+  if (!text.includes(reference) || carries(attempt, reference) || text.includes(attempt.reference)) return false;
+  if (!hasOwnEffect(history, responded)) return true;
+  const shown = history.operations.filter((one) => text.includes(one.reference));
+  return (
+    shown.every((one) => one.reference === reference) &&
+    shown.some(({ attempts }) =>
+      attempts.some((one) => isSuccess(history, one) && saySame(one.outcome.body, outcome.body)),
+    )
+  );
+}

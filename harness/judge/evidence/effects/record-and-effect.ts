@@ -1,0 +1,247 @@
+/**
+ * A database snapshot must show a key's effect if and only if its record is completed. A snapshot is judged only if
+ * nothing could change the key while it was taken.
+ */
+
+import type { History, KeyGroup, Observation, Recorded } from "../../../model/run/history.ts";
+import { LAST_STATEMENTS_MS } from "../../../model/run/tolerances.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import type { Attempt, Micros, Outcome } from "../../../model/target/operation.ts";
+import { faultReach, killedAt } from "../excuses/fault-reach.ts";
+import { hasLeftItsKey } from "../excuses/slow-machine.ts";
+import { groupsWithOwnKey, keyAsTaken } from "../keys/key-group.ts";
+import { oncePerHistory } from "../once.ts";
+import { endpointOf, isServerError, isSuccess } from "../responses/responses.ts";
+import { countUntil } from "../spans.ts";
+
+/** A key group that shares its markers with no other group. */
+export interface Subject {
+  readonly group: KeyGroup;
+  readonly references: readonly string[];
+  /** After this moment the target may have forgotten the key. */
+  readonly forgottenAt: Micros;
+  /** Which of the attempts is the first plain success; Infinity: none. */
+  readonly successIndex: number;
+}
+
+/** When an attempt and all before it had certainly ended, and when another process might take over the key. */
+interface Mark {
+  readonly endedAt: Micros;
+  readonly resumedFrom: Micros;
+}
+
+/** One snapshot of effects and key records, with the records by key. */
+export interface Reading {
+  readonly from: Micros;
+  readonly at: Micros;
+  /** The final snapshot. Two equal readings proved that nothing was changing, even with requests still in flight. */
+  readonly isLast: boolean;
+  readonly effects: NonNullable<Observation["effects"]>;
+  readonly states: ReadonlyMap<string, readonly string[]>;
+}
+
+/** What a snapshot holds for a subject. */
+export interface Sight {
+  readonly effects: number;
+  /** Undefined: no record. */
+  readonly states: readonly string[] | undefined;
+  readonly first: Recorded;
+  /** A plain success among the attempts that were made before it, or null. */
+  readonly success: Recorded | null;
+  /** How many attempts were made before it. */
+  readonly made: number;
+}
+
+export const subjectsOf = oncePerHistory((history): readonly Subject[] => {
+  const { retentionMs } = history.contract;
+  const users = groupsByReference(history);
+  return groupsWithOwnKey(history).flatMap((group) => {
+    const references = referencesOf(group);
+    const [first] = group.attempts;
+    if (first === undefined || group.kinds.some(interferes)) return [];
+    if (references.some((reference) => users.get(reference) !== group)) return [];
+    const index = group.attempts.findIndex((recorded) => isPlainSuccess(history, recorded));
+    return {
+      group,
+      references,
+      forgottenAt: retentionMs === "undocumented" ? Infinity : first.invokedAt + retentionMs * 1000,
+      successIndex: index < 0 ? Infinity : index,
+    };
+  });
+});
+
+/** For each marker, the one group that uses it. Null if several groups do, or an attempt without a key. */
+function groupsByReference({ groups, operations }: History): ReadonlyMap<string, KeyGroup | null> {
+  const users = new Map<string, KeyGroup | null>();
+  for (const { kinds } of operations)
+    for (const { key, reference } of kinds) if (key === null) users.set(reference, null);
+  for (const group of groups) {
+    for (const { reference } of group.kinds) {
+      const known = users.get(reference);
+      users.set(reference, known === undefined || known === group ? group : null);
+    }
+  }
+  return users;
+}
+
+function referencesOf({ kinds }: KeyGroup): readonly string[] {
+  const references: string[] = [];
+  for (const { reference } of kinds) if (!references.includes(reference)) references.push(reference);
+  return references;
+}
+
+/** The attempt interferes with the idempotency layer on purpose. */
+function interferes({ forged, condition }: Attempt): boolean {
+  return forged || condition === "fails";
+}
+
+/** A success whose effect has the marker. A changed payload may have changed the marker too. */
+function isPlainSuccess(history: History, recorded: Recorded): boolean {
+  const { kind } = recorded.attempt.payload;
+  return isSuccess(history, recorded) && (kind === "original" || kind === "spelling");
+}
+
+const marksIn = oncePerHistory((): Map<KeyGroup, readonly Mark[]> => new Map());
+
+/** One mark for each attempt. Only snapshots before the final one need them. */
+function marksOf(history: History, group: KeyGroup): readonly Mark[] {
+  const marks = marksIn(history).get(group) ?? markedAnew(history, group);
+  marksIn(history).set(group, marks);
+  return marks;
+}
+
+function markedAnew(history: History, { attempts }: KeyGroup): readonly Mark[] {
+  const marks: Mark[] = [];
+  let [endedAt, resumedFrom] = [0, Infinity];
+  for (const recorded of attempts) {
+    endedAt = Math.max(endedAt, endOf(history, recorded));
+    if (isLeftBehind(history, recorded)) resumedFrom = Math.min(resumedFrom, recorded.invokedAt + leaseOf(history));
+    marks.push({ endedAt, resumedFrom });
+  }
+  return marks;
+}
+
+/** When the attempt has certainly stopped running. Only a response or the kill of its process proves that. */
+function endOf(history: History, recorded: Recorded): Micros {
+  if (hasEnded(recorded.outcome)) return recorded.completedAt;
+  const killed = killedAt(history, recorded);
+  return killed === null ? Infinity : killed + (isPlaced(history, recorded) ? 0 : LAST_STATEMENTS_MS * 1000);
+}
+
+function isPlaced({ faults }: History, { attempt, invokedAt }: Recorded): boolean {
+  return faults.some(
+    ({ fault, operation, phase, firedAt }) =>
+      fault === "kill-replica" && phase !== null && operation === attempt.operation && firedAt > invokedAt,
+  );
+}
+
+/** 502 and 504 come from a gateway, and the handler behind it may still be running. */
+function hasEnded(outcome: Outcome): boolean {
+  return outcome.kind === "responded" ? outcome.status !== 502 && outcome.status !== 504 : outcome.kind === "refused";
+}
+
+/**
+ * The attempt may have left its key unfinished. After the lease, a retry or a process of the target resumes the work.
+ */
+function isLeftBehind(history: History, recorded: Recorded): boolean {
+  if (!hasEnded(recorded.outcome) || hasLeftItsKey(history.contract, recorded)) return true;
+  return (
+    isServerError(recorded) &&
+    (endpointOf(history, recorded).isDownstream === true || faultReach(history).lastTouching(recorded) !== null)
+  );
+}
+
+function leaseOf({ contract: { leaseMs } }: History): Micros {
+  return leaseMs === "undocumented" ? 0 : leaseMs * 1000;
+}
+
+export function readingsOf(history: History): readonly Reading[] {
+  const last = lastReading(history);
+  return [
+    ...history.observations.flatMap(({ from, at, effects, records }) =>
+      effects === null || records === null
+        ? []
+        : [{ from, at, isLast: false, effects, states: statesIn(history, groupedByKey(records)) }],
+    ),
+    ...(last === null ? [] : [last]),
+  ];
+}
+
+export const lastReading = oncePerHistory((history): Reading | null => {
+  const { effects, records, lastReadAt: at } = history;
+  if (!effects.known || !records.known || at === null) return null;
+  return { from: at, at, isLast: true, effects: effects.value, states: statesIn(history, records.value) };
+});
+
+function groupedByKey(records: NonNullable<Observation["records"]>): ReadonlyMap<string, readonly string[]> {
+  const byKey = new Map<string, string[]>();
+  for (const { key, state } of records) byKey.set(key, [...(byKey.get(key) ?? []), state]);
+  return byKey;
+}
+
+type States = ReadonlyMap<string, readonly string[]>;
+
+/** The records of this history's keys, by normalized key. */
+function statesIn({ contract, groups }: History, records: States): States {
+  const byTaken = recordsAsTaken(contract, records);
+  const states = new Map<string, readonly string[]>();
+  for (const { key } of groups) {
+    const taken = keyAsTaken(contract, key);
+    const found = byTaken.get(taken);
+    if (found !== undefined) states.set(taken, found);
+  }
+  return states;
+}
+
+const takenOf = new WeakMap<States, { readonly contract: Contract; readonly byTaken: States }>();
+
+/** Computed once for all scenarios of an environment, which share its last snapshot. */
+function recordsAsTaken(contract: Contract, records: States): States {
+  const known = takenOf.get(records);
+  if (known?.contract === contract) return known.byTaken;
+  const byTaken = new Map<string, readonly string[]>();
+  for (const [key, found] of records) {
+    const taken = keyAsTaken(contract, key);
+    const others = byTaken.get(taken);
+    byTaken.set(taken, others === undefined ? found : [...others, ...found]);
+  }
+  takenOf.set(records, { contract, byTaken });
+  return byTaken;
+}
+
+/** Null: the subject's rows may have been changing during the snapshot, or its key may have expired. */
+export function sightOf(history: History, subject: Subject, reading: Reading): Sight | null {
+  const { group, forgottenAt, successIndex, references } = subject;
+  const { attempts } = group;
+  if (reading.at >= forgottenAt) return null;
+  const made = reading.isLast ? attempts.length : countUntil(attempts, reading.at, ({ invokedAt }) => invokedAt);
+  const [first] = attempts;
+  if (first === undefined || made === 0) return null;
+  const success = successIndex < made ? (attempts[successIndex] ?? null) : null;
+  if (!reading.isLast && mayBeMoving(history, group, { made, success }, reading)) return null;
+  let effects = 0;
+  for (const reference of references) effects += reading.effects.get(reference)?.length ?? 0;
+  return {
+    effects,
+    states: reading.states.get(keyAsTaken(history.contract, group.key)),
+    first,
+    success,
+    made,
+  };
+}
+
+/** An operation that got a success is finished, so nothing is left to resume. */
+function mayBeMoving(
+  history: History,
+  group: KeyGroup,
+  { made, success }: Pick<Sight, "made" | "success">,
+  { from, at }: Reading,
+): boolean {
+  const mark = marksOf(history, group)[made - 1];
+  return mark === undefined || mark.endedAt >= from || (success === null && mark.resumedFrom <= at);
+}
+
+/** When the attempts that a reading can show had ended; Infinity where that is not known. */
+export function endedBefore(history: History, { group }: Subject, { made }: Sight): Micros {
+  return marksOf(history, group)[made - 1]?.endedAt ?? Infinity;
+}

@@ -1,0 +1,110 @@
+/**
+ * The ground truth identifies effects by marker. Operations that share a marker on purpose (equal bodies with distinct
+ * keys) may take effect once each, and are judged together.
+ */
+
+import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import { meantStatus } from "../../../model/target/inner-error.ts";
+import { keyIdentity, requestOf, separatesEverything, surelyOneKey } from "../keys/key-scope.ts";
+import { refusesOtherPayloads, takesOnePayload } from "../keys/other-payload.ts";
+import { oncePerHistory } from "../once.ts";
+import { withinRetention } from "../responses/responses.ts";
+
+export interface ReferenceUse {
+  readonly reference: string;
+  readonly operations: readonly OperationRecord[];
+  readonly attempts: readonly Recorded[];
+  /** The number of distinct requests with this marker, by the contract. Each may take effect once. */
+  readonly requests: number;
+}
+
+/** False if its key may have expired before its last attempt. From then on, a second execution is allowed. */
+export function isRemembered(contract: Contract, group: Pick<OperationRecord, "attempts">): boolean {
+  return withinRetention(contract, group).length === group.attempts.length;
+}
+
+/** Markers none of whose keys can have expired. */
+export const rememberedReferences = oncePerHistory((history): readonly ReferenceUse[] =>
+  referenceUses(history).filter(
+    ({ operations, attempts, requests }) =>
+      operations.every((operation) => isRemembered(history.contract, operation)) &&
+      // Operations under one key have one retention.
+      (requests >= operations.length || isRemembered(history.contract, { attempts })),
+  ),
+);
+
+/** The skip reason for a check of unexpired markers: all keys expired, or `otherwise`. */
+export function nothingRemembered(history: History, otherwise: string): string {
+  const { retentionMs } = history.contract;
+  const isForgotten = referenceUses(history).length > 0 && rememberedReferences(history).length === 0;
+  return isForgotten
+    ? `every key outlived its retention of ${retentionMs} ms, so a second execution was allowed; start the target ` +
+        "with a longer one (contract.retentionMs)"
+    : otherwise;
+}
+
+/** Its request fails by design after its charge. What it leaves differs from a success and from a refusal. */
+export function isCompensated({ kinds }: OperationRecord): boolean {
+  return kinds[0]?.payload.kind === "compensated";
+}
+
+/** Without the requests that fail by design: `call-refunds.ts` counts those. */
+export const referenceUses = oncePerHistory((history): readonly ReferenceUse[] => {
+  const groups = new Map<string, OperationRecord[]>();
+  for (const operation of history.operations) {
+    if (isCompensated(operation)) continue;
+    const known = groups.get(operation.reference);
+    if (known) known.push(operation);
+    else groups.set(operation.reference, [operation]);
+  }
+  return [...groups].map(([reference, operations]) => ({
+    reference,
+    operations,
+    attempts: attemptsOf(operations),
+    requests: requestsOf(history.contract, operations),
+  }));
+});
+
+function attemptsOf(operations: readonly OperationRecord[]): readonly Recorded[] {
+  const [only, ...others] = operations;
+  return only !== undefined && others.length === 0 ? only.attempts : operations.flatMap(({ attempts }) => attempts);
+}
+
+/** Markers whose requests may correctly get the response of another request with the same key. */
+export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<string> => {
+  if (refusesOtherPayloads(contract) && separatesEverything(contract, groups)) return new Set();
+  const byKey = new Map<string, { groups: number; readonly references: Set<string> }>();
+  for (const group of groups) {
+    const key = keyIdentity(contract, group);
+    const use = byKey.get(key) ?? { groups: 0, references: new Set() };
+    byKey.set(key, use);
+    use.groups += 1;
+    for (const { reference } of group.kinds) use.references.add(reference);
+  }
+  const others = [...byKey.values()].filter(
+    (use) => use.references.size > 1 && (use.groups > 1 || !refusesOtherPayloads(contract)),
+  );
+  return new Set(others.flatMap(({ references }) => [...references]));
+});
+
+/**
+ * If the contract says nothing about different payloads with one key, each one that was not refused may be a separate
+ * request.
+ */
+function requestsOf(contract: Contract, operations: readonly OperationRecord[]): number {
+  if (operations.length === 1 && takesOnePayload(contract)) return 1;
+  const byKey = new Map<string, Set<string>>();
+  for (const { operation, kinds, attempts } of operations) {
+    const key = surelyOneKey(contract, kinds) ?? `operation ${operation}`;
+    const requests = byKey.get(key) ?? new Set();
+    byKey.set(key, requests);
+    if (takesOnePayload(contract)) requests.add("");
+    else for (const one of attempts) if (!isRefused(one)) requests.add(requestOf(contract, one.attempt));
+  }
+  return [...byKey.values()].reduce((sum, { size }) => sum + Math.max(1, size), 0);
+}
+
+function isRefused({ outcome }: Recorded): boolean {
+  return outcome.kind === "responded" && meantStatus(outcome) >= 400 && meantStatus(outcome) < 500;
+}

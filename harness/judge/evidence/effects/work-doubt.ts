@@ -1,0 +1,93 @@
+/**
+ * Decides whether missing work after a response is lost, be it a write or a call. A job that a fault has met may come back
+ * after a lease or a retry delay of any length, so only the target file can say when it is too late.
+ */
+import { natureOf, STORE_LOSSES } from "../../../model/run/fault-nature.ts";
+import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
+import { isUnderLoad } from "../../../model/run/shed-load.ts";
+import { isWorkFault } from "../../../model/run/work.ts";
+import { hasResponse, isServerError } from "../responses/responses.ts";
+
+/**
+ * Why missing work is not called lost. `no-limit`: nothing says when it comes back. `store-lost`: its queue may have lost
+ * data. `met-again`: it may have met the fault of another operation too, and a library gives up after a few tries.
+ */
+export type WorkDoubt = "no-limit" | "store-lost" | "met-again";
+
+export interface MissingWork {
+  /** All attempts of the operation. */
+  readonly attempts: readonly Recorded[];
+  /** The work of an operation that was sent later is there. So this job does not wait behind another. */
+  readonly isOvertaken: boolean;
+}
+
+/** These only delay a step, so no job fails or loses its worker. */
+const DELAYS = ["slow-commit", "slow-worker"];
+
+/** Null: it is lost. */
+export function doubtAbout(history: History, { attempts, isOvertaken }: MissingWork): WorkDoubt | null {
+  const { faults, scenario, run } = history;
+  const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
+  const isOwn = ownTest(attempts);
+  const all = faultsNear(history, attempts);
+  const met = all.filter(({ until }) => until >= from);
+  const isInWork = faults.some(({ fault }) => isWorkFault(fault));
+  const isTouched = isInWork
+    ? met.some(isOwn) || (met.length < all.length && !isOvertaken)
+    : all.length > 0 || attempts.some((one) => !hasResponse(one) || isServerError(one));
+  // A repeat runs alone, and waits for each job before the next fault.
+  const isRepeat = from >= (scenario.repeats?.[0]?.at ?? Infinity);
+  const mayBeGone = mayHaveLostJob(history, attempts);
+  // The loss of data in a later scenario must not hide what a failed call did to the job.
+  const hadFailedCall = met.some((one) => one.fault === "processor" && isOwn(one)) && !faults.some(isStoreLoss);
+  if (mayBeGone && (!hadFailedCall || isRepeat || isUnderLoad(scenario))) return "store-lost";
+  if (isUnderLoad(scenario) && all.length > 0) return isLostUnderLoad(history, attempts, met) ? null : "no-limit";
+  if (isTouched && (run.comesBackMs === undefined || isUnderLoad(scenario))) return "no-limit";
+  return (isInWork || mayBeGone) && !isRepeat && !met.every(isOwn) ? "met-again" : null;
+}
+
+/** The run took data from the store of its queue after the operation had begun. */
+export function mayHaveLostJob(history: History, attempts: readonly Recorded[]): boolean {
+  if (history.faults.some(({ fault }) => isWorkFault(fault))) return false;
+  const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
+  return faultsNear(history, attempts).some((one) => one.until >= from && isStoreLoss(one));
+}
+
+function isStoreLoss({ fault }: FaultWindow): boolean {
+  return STORE_LOSSES.includes(fault);
+}
+
+/**
+ * A job of a load may meet many faults, and then rightly give up. So its work is lost only if its other writes say that it
+ * is done, or if it was due back from one hit before the next fault came.
+ */
+function isLostUnderLoad(
+  { run, footprints }: History,
+  [first]: readonly Recorded[],
+  met: readonly FaultWindow[],
+): boolean {
+  const [fault, next] = met;
+  if (run.comesBackMs === undefined || first === undefined) return false;
+  if (footprints?.finished?.has(first.attempt.reference)) return true;
+  return (
+    fault !== undefined && isWorkFault(fault.fault) && (next?.from ?? Infinity) > fault.until + run.comesBackMs * 1000
+  );
+}
+
+/** The faults of the environment that can have failed the job, or one that it waits behind. */
+export function faultsNear({ faults, otherFaults }: History, attempts: readonly Recorded[]): readonly FaultWindow[] {
+  const isOwn = ownTest(attempts);
+  const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
+  return [...faults, ...otherFaults].filter((one) => {
+    const { fault, link, operation, until } = one;
+    if (DELAYS.includes(fault) || link === "client") return false;
+    // A failed call can fail the other jobs of its batch.
+    if (fault === "processor") return isOwn(one) || (faults.includes(one) && until >= from);
+    return isOwn(one) || fault === "worker-error" || natureOf(fault)?.reach !== "operation" || operation === null;
+  });
+}
+
+function ownTest(attempts: readonly Recorded[]): (fault: FaultWindow) => boolean {
+  const operations = new Set(attempts.map(({ attempt }) => attempt.operation));
+  return ({ operation }) => operation !== null && operations.has(operation);
+}

@@ -1,0 +1,41 @@
+/** The outcomes that need an explanation: server errors that the contract does not promise, and timeouts. */
+import type { History, Recorded } from "../../../model/run/history.ts";
+import { operationIdentity } from "../keys/key-scope.ts";
+import { oncePerHistory } from "../once.ts";
+import { hasResponse, isConflict, isKeyRefused, isMismatch, isServerError } from "../responses/responses.ts";
+
+export function isErrorOrTimeout(history: History, recorded: Recorded): boolean {
+  return isTimeout(recorded) || isUnpromisedError(history, recorded);
+}
+
+/** A contract may name a 5xx as its response to duplicates, to another payload, or to a malformed key. */
+export function isUnpromisedError({ contract }: History, recorded: Recorded): boolean {
+  if (isKeyRefused(contract, recorded)) return false;
+  return isServerError(recorded) && !isConflict(contract, recorded) && !isMismatch(contract, recorded);
+}
+
+export function isTimeout({ outcome }: Recorded): boolean {
+  return outcome.kind === "indeterminate" && outcome.reason === "timeout";
+}
+
+/** Errors that may be replays, each with the equal error that its key got last. Empty if the contract stores no errors. */
+export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Recorded> => {
+  const repeated = new Map<Recorded, Recorded>();
+  const { failedBeforeEffect } = history.contract.stored;
+  if (failedBeforeEffect !== "undocumented" && !failedBeforeEffect.includes("stored")) return repeated;
+  const last = new Map<string, Recorded>();
+  for (const one of history.attempts) {
+    if (!hasResponse(one) || !isUnpromisedError(history, one)) continue;
+    const error = `${operationIdentity(history.contract, one.attempt)} ${one.outcome.status} ${one.outcome.body.text}`;
+    const before = last.get(error);
+    if (before !== undefined) repeated.set(one, before);
+    last.set(error, one);
+  }
+  return repeated;
+});
+
+/** Ids of the attempts of interleavings whose statement the store refused. Their connection worked. */
+export function refusedByStore({ interleavings }: History): ReadonlySet<string> {
+  const steps = interleavings.flatMap((order) => order.steps);
+  return new Set(steps.filter(({ result }) => result.startsWith("error")).map(({ attemptId }) => attemptId));
+}

@@ -1,0 +1,78 @@
+/**
+ * The causes that can explain an unexpected outcome of a correct target. Each invariant lists the explanations that it
+ * accepts, so a new one excuses nothing until an invariant names it.
+ */
+import type { History, Recorded } from "../../../model/run/history.ts";
+import { hasOutlivedLease } from "../../../model/run/retry-policy.ts";
+import { wasDeclined } from "../calls/declines.ts";
+import { isThrottledForAWhile } from "../keys/throttled.ts";
+import { isConflict, isMismatch, isServerError } from "../responses/responses.ts";
+import { mayBeOfDeadConnection } from "./dead-connections.ts";
+import { faultReach } from "./fault-reach.ts";
+import { isReconnecting } from "./reconnecting.ts";
+import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
+
+const EXPLAINS = {
+  /** A fault reached it, or a request that it waited behind. `fault-nature.ts` defines what each fault can reach. */
+  fault: (history, recorded) => faultReach(history).lastTouching(recorded) !== null,
+  /** A fault reached it while it waited for its key. The loss of the key's holder does not count here. */
+  "fault-while-waiting": (history, recorded) =>
+    faultReach(history).lastTouchingWaiter(recorded) !== null || isReconnecting(history, recorded),
+  /** Its replica had not yet reconnected after a fault. */
+  reconnecting: isReconnecting,
+  /** An earlier fault had cut a connection that a pool still held. */
+  "cut-connection": (history, recorded) => isServerError(recorded) && mayBeOfDeadConnection(history, recorded),
+  /** On a slow machine its lease ended, or the target stopped waiting for the processor. */
+  "missed-deadline": (history, recorded) =>
+    hasLeftItsKey(history.contract, recorded) || mayHaveMissedProcessor(history, recorded),
+  /** It got a slow server error while the machine lacked CPU. */
+  "busy-machine": mayBeOfBusyMachine,
+  /** It got no response, or a server error after its lease, and other requests were slow too. */
+  "slow-machine": (history, recorded) => hasRunOutOfTime(history, recorded) && mayBeSlowness(history, recorded),
+  /** The client exceeded a rate limit. */
+  throttled: (history, recorded) => hasUnpromised(history, recorded, [429]),
+  /** The service limits its load, and says when to retry. */
+  overloaded: (history, recorded) => isThrottledForAWhile(history, recorded),
+  /** The credentials were refused, for example because they had expired. */
+  credentials: (history, recorded) => hasUnpromised(history, recorded, [401, 403]),
+  /** The processor declined the operation. */
+  decline: (history, { attempt }) => wasDeclined(history, attempt.reference),
+} as const satisfies Readonly<Record<string, (history: History, recorded: Recorded) => boolean>>;
+
+export type Explanation = keyof typeof EXPLAINS;
+
+/** The response is about the caller and says nothing about the key. */
+export const ABOUT_THE_CALLER = ["throttled", "credentials"] as const satisfies readonly Explanation[];
+
+/** The run or its machine caused the error. */
+export const CAUSED_BY_THE_RUN = [
+  "fault",
+  "reconnecting",
+  "cut-connection",
+  "busy-machine",
+] as const satisfies readonly Explanation[];
+
+/** The first of the accepted explanations that holds, or null. */
+export function explanationOf<Accepted extends Explanation>(
+  history: History,
+  recorded: Recorded,
+  accepted: readonly Accepted[],
+): Accepted | null {
+  return accepted.find((one) => EXPLAINS[one](history, recorded)) ?? null;
+}
+
+/** If the lease is a database timeout, its end causes an error in the middle of the request. */
+function hasRunOutOfTime({ contract }: History, recorded: Recorded): boolean {
+  return recorded.outcome.kind === "indeterminate" || (isServerError(recorded) && hasOutlivedLease(contract, recorded));
+}
+
+/** One of these statuses, in a response that the contract gives no other meaning. */
+function hasUnpromised({ contract }: History, recorded: Recorded, statuses: readonly number[]): boolean {
+  const { outcome } = recorded;
+  return (
+    outcome.kind === "responded" &&
+    statuses.includes(outcome.status) &&
+    !isConflict(contract, recorded) &&
+    !isMismatch(contract, recorded)
+  );
+}

@@ -1,0 +1,203 @@
+/**
+ * Decides which attempts a fault can explain. A fault in one operation explains nothing about other operations. A fault
+ * in a replica explains only the requests to that replica. A wider excuse would hide defects.
+ */
+import { type FaultName, type FaultNature, natureOf } from "../../../model/run/fault-nature.ts";
+import type { FaultWindow, History, OperationRecord, Recorded } from "../../../model/run/history.ts";
+import { AFTERMATH_MS } from "../../../model/run/tolerances.ts";
+import type { Attempt, Micros } from "../../../model/target/operation.ts";
+import { keyText } from "../keys/key-scope.ts";
+import { countUntil, lastTouching, type Span, type Spans, spansOf } from "../spans.ts";
+import { blockedDuring } from "./blocked.ts";
+
+export interface FaultReach {
+  /** The last span that overlaps the attempt and in which a fault, or its aftermath, could reach it. */
+  lastTouching(recorded: Recorded): Span | null;
+  /** False if a fault reached it only through the locks of another request. */
+  reachesDirectly(recorded: Recorded): boolean;
+  /**
+   * The same for an attempt that waits for the key. A killed, failed, or paused holder explains nothing here, because
+   * the lease exists for that case.
+   */
+  lastTouchingWaiter(recorded: Recorded): Span | null;
+  /**
+   * The last moment between two attempts of one operation at which a fault may have removed the holder of their key, or
+   * null. The time limit for resolving the key starts then.
+   */
+  lastHolderLostAt(first: Recorded, last: Recorded): Micros | null;
+}
+
+/** Null: the fault excuses nothing. If its operation or replica is not recorded, it reaches all requests. */
+function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach"] | null {
+  const nature = natureOf(fault);
+  if (nature === null) return null;
+  const hasPlace = nature.reach === "operation" ? operation !== null : replica !== null;
+  return hasPlace ? nature.reach : "everybody";
+}
+
+/** True if the fault affects only the holders at the moment it fires, and no request that gets a key later. */
+function injectsOnce(fault: string): boolean {
+  return natureOf(fault)?.firesOnce === true;
+}
+
+const known = new WeakMap<History, FaultReach>();
+
+/** Computed once for each history. */
+export function faultReach(history: History): FaultReach {
+  const reach = known.get(history) ?? arranged(history);
+  known.set(history, reach);
+  return reach;
+}
+
+interface FiredFault {
+  readonly everybody: FaultWindow[];
+  readonly byReplica: Map<number, FaultWindow[]>;
+  /** By the key, or the operation of attempts without one. */
+  readonly bySubject: Map<string, FaultWindow[]>;
+  /** The same, for faults that hit the holder of the key. */
+  readonly byHeld: Map<string, FaultWindow[]>;
+}
+
+function arranged(history: History): FaultReach {
+  if (history.faults.length + history.otherFaults.length === 0)
+    return {
+      lastTouching: () => null,
+      reachesDirectly: () => false,
+      lastTouchingWaiter: () => null,
+      lastHolderLostAt: () => null,
+    };
+  const fired = arrangedWindows(history);
+  const excused = { everybody: spans(fired.everybody, atWork), ...mapsOf(fired, atWork) };
+  const losing = { everybody: spans(fired.everybody, takesHolders), ...mapsOf(fired, takesHolders) };
+  const lastingOn = mapOf(fired.byHeld, (window) => (injectsOnce(window.fault) ? [] : atWork(window)));
+  const hasLease = history.contract.leaseMs !== "undocumented";
+  const subject = (one: Recorded): string => subjectOf(history, one.attempt);
+  const lastReaching = (recorded: Recorded, held: ReadonlyMap<string, Spans>): Span | null =>
+    lastOf([
+      lastTouching(excused.everybody, recorded),
+      lastTouching(excused.byReplica.get(recorded.attempt.replica) ?? [], recorded),
+      lastTouching(excused.bySubject.get(subject(recorded)) ?? [], recorded),
+      lastTouching(held.get(subject(recorded)) ?? [], recorded),
+    ]);
+  return {
+    lastTouching: (recorded) => lastReaching(recorded, excused.byHeld) ?? blockedDuring(history, recorded),
+    reachesDirectly: (recorded) => lastReaching(recorded, excused.byHeld) !== null,
+    lastTouchingWaiter: (recorded) =>
+      lastReaching(recorded, lastingOn) ?? (hasLease ? null : blockedDuring(history, recorded)),
+    lastHolderLostAt(first, last) {
+      const between = { invokedAt: first.invokedAt, completedAt: last.invokedAt };
+      const found = lastOf([
+        lastTouching(losing.everybody, between),
+        lastTouching(losing.byReplica.get(first.attempt.replica) ?? [], between),
+        lastTouching(losing.byReplica.get(last.attempt.replica) ?? [], between),
+        lastTouching(losing.bySubject.get(subject(first)) ?? [], between),
+        lastTouching(losing.byHeld.get(subject(first)) ?? [], between),
+      ]);
+      return found === null ? null : found.until;
+    },
+  };
+}
+
+function atWork({ from, until }: FaultWindow): readonly Span[] {
+  return [{ from, until: until + AFTERMATH_MS * 1000 }];
+}
+
+/** A frozen transaction that waits for a lock becomes idle only when it gets the lock. Its lease begins then. */
+function takesHolders({ fault, from, firedAt, until, blocks = [] }: FaultWindow): readonly Span[] {
+  const firstEnd = Math.min(...blocks.map((block) => block.until));
+  const handovers = blocks.flatMap((block) =>
+    block.from > firstEnd && block.holder !== blocks[0]?.holder ? [block.from] : [],
+  );
+  return [{ from, until: injectsOnce(fault) ? Math.max(firedAt, ...handovers) : until }];
+}
+
+function spans(windows: readonly FaultWindow[], spanOf: SpanOf): Spans {
+  return spansOf(windows.flatMap(spanOf));
+}
+
+type SpanOf = (window: FaultWindow) => readonly Span[];
+
+function mapOf<Name>(lists: ReadonlyMap<Name, readonly FaultWindow[]>, spanOf: SpanOf): ReadonlyMap<Name, Spans> {
+  return new Map([...lists].map(([name, windows]) => [name, spans(windows, spanOf)]));
+}
+
+function mapsOf({ byReplica, bySubject, byHeld }: FiredFault, spanOf: SpanOf) {
+  // A key that is used on a replica after the fault fired was not held there when it fired.
+  const ofReplica: SpanOf = (window) => (spanOf === takesHolders && injectsOnce(window.fault) ? [] : spanOf(window));
+  return {
+    byReplica: mapOf(byReplica, ofReplica),
+    bySubject: mapOf(bySubject, spanOf),
+    byHeld: mapOf(byHeld, spanOf),
+  };
+}
+
+function arrangedWindows(history: History): FiredFault {
+  const fired: FiredFault = { everybody: [], byReplica: new Map(), bySubject: new Map(), byHeld: new Map() };
+  const operations = new Map(history.operations.map((one) => [one.operation, one]));
+  for (const window of [...history.otherFaults, ...history.faults].sort((one, other) => one.from - other.from)) {
+    const reach = reachOf(window);
+    if (reach === "everybody") fired.everybody.push(window);
+    if (reach === "replica" && window.replica !== null) add(fired.byReplica, window.replica, window);
+    const own = window.operation === null ? undefined : operations.get(window.operation);
+    if (reach !== "everybody" && own !== undefined) {
+      const list = injectsOnce(window.fault) ? fired.byHeld : fired.bySubject;
+      for (const subject of subjectsOf(history, own)) add(list, subject, window);
+    }
+  }
+  for (const { attempt, invokedAt, completedAt } of history.attempts) {
+    const windows = fired.byReplica.get(attempt.replica) ?? [];
+    for (let next = countUntil(windows, invokedAt, ({ firedAt }) => firedAt); next < windows.length; next += 1) {
+      const window = windows[next];
+      if (window === undefined || window.from >= completedAt) break;
+      add(fired.byHeld, subjectOf(history, attempt), window);
+    }
+  }
+  return fired;
+}
+
+function subjectsOf(history: History, { attempts }: OperationRecord): ReadonlySet<string> {
+  return new Set(attempts.map(({ attempt }) => subjectOf(history, attempt)));
+}
+
+function subjectOf({ contract }: History, { key, operation }: Attempt): string {
+  return key === null ? `operation ${operation}` : `key ${keyText(contract, key)}`;
+}
+
+function add<Name>(lists: Map<Name, FaultWindow[]>, name: Name, window: FaultWindow): void {
+  const known = lists.get(name);
+  if (known) known.push(window);
+  else lists.set(name, [window]);
+}
+
+function lastOf(found: readonly (Span | null)[]): Span | null {
+  let last: Span | null = null;
+  for (const span of found) if (span !== null && (last === null || span.until > last.until)) last = span;
+  return last;
+}
+
+const ENDINGS: readonly string[] = [
+  "kill-replica",
+  "kill-command",
+  "kill-worker",
+  "replica-ended",
+] satisfies readonly FaultName[];
+
+/** The moment at which the attempt's process was killed, or null. Whatever the attempt did was done by then. */
+export function killedAt(history: History, { attempt, invokedAt }: Recorded): Micros | null {
+  const kills = killsOf(history).get(attempt.replica) ?? [];
+  return kills[countUntil(kills, invokedAt, ({ firedAt }) => firedAt)]?.firedAt ?? null;
+}
+
+const kills = new WeakMap<History, ReadonlyMap<number, readonly FaultWindow[]>>();
+
+function killsOf(history: History): ReadonlyMap<number, readonly FaultWindow[]> {
+  const arrangedBefore = kills.get(history);
+  if (arrangedBefore !== undefined) return arrangedBefore;
+  const byReplica = new Map<number, FaultWindow[]>();
+  for (const window of history.faults) {
+    if (ENDINGS.includes(window.fault) && window.replica !== null) add(byReplica, window.replica, window);
+  }
+  for (const windows of byReplica.values()) windows.sort((one, other) => one.firedAt - other.firedAt);
+  kills.set(history, byReplica);
+  return byReplica;
+}

@@ -1,0 +1,25 @@
+/** Finds errors that follow from a request that Idemproof made fail. */
+import type { History, Recorded } from "../../../model/run/history.ts";
+import { RECOVERY_MS } from "../../../model/run/tolerances.ts";
+import { operationIdentity } from "../keys/key-scope.ts";
+import { oncePerHistory } from "../once.ts";
+import { isTimeout } from "./errors.ts";
+
+/**
+ * `error-policy-is-kept` judges the later errors of its key. If the request timed out, the service may still be retrying
+ * it, and its duplicates wait for that.
+ */
+export function followsInjectedFailure(history: History, recorded: Recorded): boolean {
+  const failing = failingByKey(history).get(operationIdentity(history.contract, recorded.attempt)) ?? [];
+  if (!isTimeout(recorded)) return failing.length > 0;
+  return failing.some((one) => isTimeout(one) && recorded.invokedAt <= one.completedAt + RECOVERY_MS * 1000);
+}
+
+const failingByKey = oncePerHistory(({ attempts, contract }): ReadonlyMap<string, readonly Recorded[]> => {
+  const byKey = new Map<string, Recorded[]>();
+  for (const one of attempts.filter(({ attempt }) => attempt.condition === "fails")) {
+    const key = operationIdentity(contract, one.attempt);
+    byKey.set(key, [...(byKey.get(key) ?? []), one]);
+  }
+  return byKey;
+});

@@ -1,0 +1,23 @@
+/** Notes about the writes and commits that the database refused one after the other. They change no verdict. */
+import type { FaultWindow, History } from "../../../model/run/history.ts";
+
+export function refusalNotes(history: History): readonly string[] {
+  // The trials of a group show what each refusal has left behind.
+  if (history.related !== undefined) return [];
+  const refusals = history.faults.filter(({ fault, struck }) => fault === "write-refused" && struck !== undefined);
+  return untried(history, refusals);
+}
+
+/** If even the last write that is tried could be refused, the operation may make more. */
+function untried(history: History, refusals: readonly FaultWindow[]): readonly string[] {
+  const last = refusals.find(({ isLastTried }) => isLastTried);
+  const [struck] = last === undefined ? [] : meanwhile(history, last);
+  if (struck === undefined) return [];
+  return [
+    `${history.scenario.id}: an operation of ${struck.attempt.endpoint} may make more writes and commits than a run refuses in turn, so a failure of its last ones was not tested`,
+  ];
+}
+
+function meanwhile(history: History, { from, until }: FaultWindow): History["attempts"] {
+  return history.attempts.filter(({ invokedAt, completedAt }) => invokedAt < until && completedAt > from);
+}

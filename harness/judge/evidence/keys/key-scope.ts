@@ -1,0 +1,83 @@
+/**
+ * Decides which keys and requests are certainly the same, or certainly different, under a contract. If the contract
+ * says nothing, the target may treat two keys or two requests as one. Assuming otherwise would cause false alarms.
+ */
+
+import type { KeyGroup } from "../../../model/run/history.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import { type Attempt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
+import { oncePerHistory } from "../once.ts";
+
+/** The key as the target compares it. If case sensitivity is undocumented, case may not count. */
+export function keyText({ key: { caseSensitive } }: Contract, key: string): string {
+  return caseSensitive === true ? key : key.toLowerCase();
+}
+
+/**
+ * Equal for two attempts that the target must treat as the same request. Another serialization counts as the same only
+ * if the fingerprint is canonical, or if only the key counts.
+ */
+export function requestOf({ fingerprint }: Contract, { fingerprint: own, payload }: Attempt): string {
+  const readsSpellings = fingerprint === "canonical" || fingerprint === "none";
+  return readsSpellings || payload.kind !== "spelling" ? own : `${own} spelled ${payload.name}`;
+}
+
+/** Equal for two groups that the target may treat as one key. Only promised scopes separate them. */
+export function keyIdentity(
+  contract: Contract,
+  { key, caller, endpoint, query }: Pick<KeyGroup, "key" | "caller" | "endpoint" | "query">,
+): string {
+  const { scope } = contract;
+  return JSON.stringify([
+    keyText(contract, key),
+    isSeparate(scope.caller) ? caller : null,
+    isSeparate(scope.endpoint) ? endpoint : null,
+    isSeparate(scope.query) && query !== OTHER_RESOURCE ? query : "",
+  ]);
+}
+
+/** The same for an attempt. Without a key, only its operation identifies it. */
+export function operationIdentity(contract: Contract, { key, operation, caller, endpoint, query }: Attempt): string {
+  return key === null ? `operation ${operation}` : keyIdentity(contract, { key, caller, endpoint, query });
+}
+
+/** Equal for operations that the target must treat as one key: they differ in no scope that may be separate. */
+export function surelyOneKey({ scope }: Contract, [first, ...others]: readonly Attempt[]): string | null {
+  if (first === undefined || first.key === null || first.malformed !== null) return null;
+  if (others.some(({ key, malformed }) => key !== first.key || malformed !== null)) return null;
+  const { key, caller, endpoint, query } = first;
+  return JSON.stringify([
+    key,
+    maySeparate(scope.caller) ? caller : null,
+    maySeparate(scope.endpoint) ? endpoint : null,
+    maySeparate(scope.query) || query === OTHER_RESOURCE ? query : null,
+  ]);
+}
+
+function maySeparate(treatment: Contract["scope"]["caller"]): boolean {
+  return treatment === "undocumented" || treatment.includes("separate");
+}
+
+/** Groups with an ordinary key that, by the contract's promise, no other group shares. */
+export const ownGroups = oncePerHistory(({ contract, groups }): readonly KeyGroup[] => {
+  const ordinary = groups.filter(({ kinds }) => kinds.every(({ malformed }) => malformed === null));
+  if (separatesEverything(contract, groups)) return ordinary;
+  const count = new Map<string, number>();
+  for (const group of groups) {
+    const identity = keyIdentity(contract, group);
+    count.set(identity, (count.get(identity) ?? 0) + 1);
+  }
+  return ordinary.filter((group) => count.get(keyIdentity(contract, group)) === 1);
+});
+
+export function separatesEverything({ key, scope }: Contract, groups: readonly KeyGroup[]): boolean {
+  // No contract says whether a key belongs to one resource.
+  if (groups.some(({ query }) => query === OTHER_RESOURCE)) return false;
+  return (
+    key.caseSensitive === true && isSeparate(scope.caller) && isSeparate(scope.endpoint) && isSeparate(scope.query)
+  );
+}
+
+function isSeparate(treatment: Contract["scope"]["caller"]): boolean {
+  return treatment !== "undocumented" && treatment.every((one) => one === "separate");
+}

@@ -1,0 +1,37 @@
+/**
+ * A different payload with a used key, if the contract does not promise a refusal: only the key counts, or the response
+ * is undocumented. A target may then accept the payload, so there is no rejection to check.
+ */
+
+import type { History } from "../../../model/run/history.ts";
+import type { Verdict } from "../../../model/run/invariant.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+
+/** Can only one of several payloads under a key take effect? Either the others are refused, or the target ignores them. */
+export function takesOnePayload({ fingerprint, mismatch }: Contract): boolean {
+  return fingerprint === "none" || (fingerprint !== "undocumented" && mismatch !== "undocumented");
+}
+
+/** Does the contract say that the others are refused? */
+export function refusesOtherPayloads({ fingerprint, mismatch }: Contract): boolean {
+  return fingerprint !== "none" && mismatch !== "undocumented";
+}
+
+/** Some APIs only recommend the refusal. Their contracts lower the level of the invariant that checks it. */
+function isOnlyRecommended({ levels }: Contract): boolean {
+  return (levels["no-replay-across-mismatch"] ?? "must") !== "must";
+}
+
+/** The skip verdict, or null if a rejection was promised or no different payload was sent. */
+export function withoutPromisedRejection({ contract, attempts }: History): Verdict | null {
+  if (refusesOtherPayloads(contract) && !isOnlyRecommended(contract)) return null;
+  if (!attempts.some(({ attempt: { payload } }) => OTHER_PAYLOADS.includes(payload.kind))) return null;
+  return {
+    result: "skip",
+    kind: "not-promised",
+    reason: "the contract does not promise to refuse a used key with a different payload",
+    excused: true,
+  };
+}
+
+const OTHER_PAYLOADS: readonly string[] = ["other", "changed", "pair"];

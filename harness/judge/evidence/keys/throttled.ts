@@ -1,0 +1,41 @@
+/**
+ * Finds keys that are throttled again and again (429 or 503 with `Retry-After`), although their clients wait. A rate or
+ * load limit does that to every key for a while. But if new keys succeed meanwhile and no throttled key ever gets
+ * another response, the target has stored the refusal as the response for these keys.
+ */
+import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
+import { isFinal, isThrottled } from "../../../model/run/retry-policy.ts";
+import { THROTTLED_TRIES_MIN } from "../../../model/run/tolerances.ts";
+import { oncePerHistory } from "../once.ts";
+import { isSuccess, withinRetention } from "../responses/responses.ts";
+
+/** Was it throttled by a temporary limit? Then the response says nothing about its key. */
+export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {
+  if (!isThrottled(outcome)) return false;
+  return ![...throttledPermanently(history)].some(({ operation }) => operation === attempt.operation);
+}
+
+/** The operations whose keys stay throttled permanently. */
+export const throttledPermanently = oncePerHistory((history): ReadonlySet<OperationRecord> => {
+  const throttled = history.operations.filter(({ attempts }) => attempts.some(({ outcome }) => isThrottled(outcome)));
+  const isServedLater = throttled.some((operation) => {
+    // A stored 429 is forgotten after the retention.
+    const attempts = withinRetention(history.contract, operation);
+    const first = attempts.findIndex(({ outcome }) => isThrottled(outcome));
+    return attempts.slice(first).some(({ outcome }) => isFinal(history.contract, outcome));
+  });
+  if (throttled.length === 0 || isServedLater) return new Set();
+  const stuck = throttled.filter(
+    ({ attempts }) => attempts.filter(({ outcome }) => isThrottled(outcome)).length >= THROTTLED_TRIES_MIN,
+  );
+  return new Set(stuck.filter((operation) => areOthersServed(history, operation)));
+});
+
+/** Did a new key succeed after this one had been throttled twice? */
+function areOthersServed(history: History, { attempts }: OperationRecord): boolean {
+  const second = attempts.filter(({ outcome }) => isThrottled(outcome))[1];
+  if (second === undefined) return false;
+  return history.operations.some(({ attempts: [first] }) => {
+    return first !== undefined && first.invokedAt > second.completedAt && isSuccess(history, first);
+  });
+}

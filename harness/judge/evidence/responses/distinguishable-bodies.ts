@@ -1,0 +1,65 @@
+/** Decides whether equal bodies prove a replay, or whether this target always sends the same body. */
+import type { History } from "../../../model/run/history.ts";
+import { hasSharedText } from "../../../model/target/operation.ts";
+import { hasOrdinaryKey, ownerOf } from "../keys/key-group.ts";
+import { plainText } from "./response-difference.ts";
+import { isSuccess, type RecordedResponse } from "./responses.ts";
+
+/**
+ * Bodies distinguish executions if requests that differed only in key and marker all got different bodies. Key and
+ * marker are removed before the comparison, because a body may just echo them.
+ */
+export class DistinguishableBodies {
+  readonly #history: History;
+  #byRequest: ReadonlyMap<string, Executions> | null = null;
+
+  constructor(history: History) {
+    this.#history = history;
+  }
+
+  tellsExecutionsApart(owner: RecordedResponse): boolean {
+    this.#byRequest ??= executionsByRequest(this.#history);
+    const known = this.#byRequest.get(requestOf(owner));
+    if (known === undefined || known.owners < 2 || known.bodies.size < known.owners) return false;
+    // The success that is received first may be that of a duplicate, and all duplicates may get one constant body.
+    return known.keysByBody.get(withoutEcho(owner)) === 1;
+  }
+}
+
+interface Executions {
+  owners: number;
+  readonly bodies: Set<string>;
+  /** How many keys got this body in any success. */
+  readonly keysByBody: Map<string, number>;
+}
+
+function executionsByRequest(history: History): ReadonlyMap<string, Executions> {
+  const byRequest = new Map<string, Executions>();
+  for (const group of history.groups) {
+    const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
+    if (owner === null) continue;
+    const id = requestOf(owner);
+    const known = byRequest.get(id) ?? { owners: 0, bodies: new Set(), keysByBody: new Map() };
+    byRequest.set(id, known);
+    known.owners += 1;
+    known.bodies.add(withoutEcho(owner));
+    const successes = group.attempts.filter((one) => isSuccess(history, one));
+    for (const body of new Set(successes.map(withoutEcho))) {
+      known.keysByBody.set(body, (known.keysByBody.get(body) ?? 0) + 1);
+    }
+  }
+  return byRequest;
+}
+
+/** Groups with the same result differ only in their key. */
+function requestOf({ attempt: { caller, endpoint, query, payload } }: RecordedResponse): string {
+  return JSON.stringify([caller, endpoint, query, hasSharedText(payload) ? { kind: "original" } : payload]);
+}
+
+/** The shared text has the form of a marker. */
+const SHARED_MARKER = /ip[0-9a-f]{8}-[0-9a-f]{16}/;
+
+function withoutEcho({ attempt: { key, reference, payload, request }, outcome: { body } }: RecordedResponse): string {
+  const marker = (hasSharedText(payload) && SHARED_MARKER.exec(request.body)?.[0]) || reference;
+  return plainText(body.text.replaceAll(marker, "").replaceAll(key ?? "", ""));
+}

@@ -1,0 +1,36 @@
+/** A replay may have other words and further fields than the first response. Its ids and its numbers still show it. */
+import { bodyFields } from "../../../model/client/request-fields.ts";
+import type { History } from "../../../model/run/history.ts";
+import { hasOrdinaryKey, ownerOf } from "../keys/key-group.ts";
+import { oncePerHistory } from "../once.ts";
+import type { RecordedResponse } from "./responses.ts";
+import { idsIn } from "./result-ids.ts";
+
+const NUMBER = /^"?-?[\d.]+"?$/;
+
+/** By endpoint and field: what the first success of each key had there. */
+const idsOfOwners = oncePerHistory((history: History) => {
+  const found = new Map<string, { keys: number; readonly values: Set<string> }>();
+  for (const group of history.groups) {
+    const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
+    for (const [field, value] of owner === null ? [] : idsIn(owner)) {
+      const known = found.get(`${group.endpoint} ${field}`) ?? { keys: 0, values: new Set<string>() };
+      found.set(`${group.endpoint} ${field}`, { keys: known.keys + 1, values: known.values.add(value) });
+    }
+  }
+  return found;
+});
+
+/** `other` repeats each id that differs from key to key, and changes no number of the first response. */
+export function showsSameResult(history: History, owner: RecordedResponse, other: RecordedResponse): boolean {
+  const ofOther = idsIn(other);
+  const own = [...idsIn(owner)].filter(([field]) => {
+    const known = idsOfOwners(history).get(`${owner.attempt.endpoint} ${field}`);
+    return ofOther.has(field) && known !== undefined && known.keys > 1 && known.values.size === known.keys;
+  });
+  if (own.length === 0 || own.some(([field, value]) => ofOther.get(field) !== value)) return false;
+  const later = bodyFields(other.outcome.body.text, "");
+  return [...bodyFields(owner.outcome.body.text, "")].every(
+    ([field, value]) => !NUMBER.test(value) || (later.get(field) ?? value) === value,
+  );
+}

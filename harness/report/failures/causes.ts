@@ -1,0 +1,158 @@
+/** The violations that a report lists, and their causes. */
+
+import { grouped } from "../../core/grouped.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { History } from "../../model/run/history.ts";
+import { candidatesOf } from "../advice/candidates.ts";
+import { diagnoser } from "../advice/diagnosis.ts";
+import type { Finding } from "../advice/finding.ts";
+import { type Cause, causesOf } from "../advice/grouping.ts";
+import { groupOf, handlerOf, keyLayerOf } from "../advice/key-layers.ts";
+import { withExperiment } from "../advice/minimised.ts";
+import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../report.ts";
+import { orderOf } from "../reported-interleaving.ts";
+import { reportedViolation } from "../reported-violation.ts";
+import { routeFailuresOf } from "../routes/route-causes.ts";
+import { recipeFor } from "./make-recipe.ts";
+
+type ReportedLimit = NonNullable<Report["limits"]>[number];
+type ReportedCause = NonNullable<Report["causes"]>[number];
+type Found = Judgement["invariants"][number]["violations"][number];
+
+/** The limit of keys to diagnose for each invariant, scenario, and operation. A grid of faults has fewer cells. */
+const KEYS_DIAGNOSED_MAX = 50;
+
+interface Failures {
+  /** The first violations of each invariant, then those that lead a cause. */
+  readonly violations: readonly ReportedViolation[];
+  readonly causes: ReportedCause[];
+}
+
+export function failuresOf(judgement: Judgement): Failures {
+  if (judgement.history.run?.groupKinds?.includes("journey")) return routeFailuresOf(judgement);
+  const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
+  const findings = findingsOf(judgement, histories);
+  const causes = causesOf(findings);
+  const leads = new Set(causes.map(({ lead }) => lead));
+  const ids = new Map(
+    [...grouped(findings, ({ invariant }) => invariant).values()].flatMap((same) =>
+      same
+        .filter((one, index) => index < VIOLATIONS_LISTED_MAX || leads.has(one))
+        .map((one, index) => [one, `${one.invariant}.${index + 1}`] as const),
+    ),
+  );
+  const violations = [...ids].map(([one, id]) =>
+    reportedViolation(id, one, histories.get(one.scenario), leads.has(one)),
+  );
+  return {
+    violations,
+    causes: causes.map(({ lead, members }) => ({
+      ...(lead.violation.harm && { harm: lead.violation.harm }),
+      ...(lead.repair && { repair: lead.repair.id }),
+      violation: ids.get(lead) ?? "",
+      consequences: members.filter((one) => one !== lead).flatMap((one) => ids.get(one) ?? []),
+      scenarios: [...new Set(members.map(({ scenario }) => scenario))],
+      ...operationsOf({ lead, members }),
+      ...minimisingOf(
+        lead,
+        violations.find(({ id }) => id === ids.get(lead)),
+      ),
+    })),
+  };
+}
+
+/** Violations of the first cause that fails the run and has had no experiment, the most promising one first. */
+export function nextToMinimise(judgement: Judgement): readonly Finding[] {
+  const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
+  return candidatesOf(causesOf(findingsOf(judgement, histories)));
+}
+
+function operationsOf({ members }: Cause): Pick<ReportedCause, "operations"> {
+  const operations = [...new Set(members.map(({ operation }) => operation))].filter((name) => name !== "");
+  return operations.length > 1 ? { operations } : {};
+}
+
+function minimisingOf(
+  { experiment, notMinimised }: Finding,
+  lead: ReportedViolation | undefined,
+): Pick<ReportedCause, "recipe" | "notMinimised"> {
+  if (experiment === undefined || lead === undefined) return notMinimised === undefined ? {} : { notMinimised };
+  const { recipe, trial, shown } = experiment;
+  const failure = { ...reportedViolation(lead.id, shown, trial, true), repeat: lead.repeat, replay: lead.replay };
+  return { recipe: { ...recipeFor(recipe, trial, failure), ...(shown.isOfJob && { isOfJob: true }) } };
+}
+
+function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History>): readonly Finding[] {
+  const diagnose = diagnoser(judgement);
+  const sorted = judgement.invariants.map((one) => ({ ...one, violations: inTurns(one.violations, histories) }));
+  const keyOf = ({ scenario, violation }: Found): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
+  // A key is diagnosed under every invariant that it breaks, or a symptom could be mistaken for a defect.
+  const keys = new Set(
+    sorted.flatMap(({ violations }) => violations.filter(({ turn }) => turn < KEYS_DIAGNOSED_MAX)).map(keyOf),
+  );
+  return sorted.flatMap(({ invariant: { id }, level, violations }) => {
+    const open = new Set(keys);
+    return violations
+      .filter((one) => open.delete(keyOf(one)) || one.turn < KEYS_DIAGNOSED_MAX)
+      .map(({ scenario, violation }): Finding => {
+        const history = histories.get(scenario);
+        const switches = (history && orderOf(history, violation))?.switches ?? null;
+        const diagnosis = diagnose(history, { invariant: id, violation });
+        const group = history && groupOf(history, violation);
+        const operation = group ?? diagnosis.attempts.at(-1)?.attempt.endpoint ?? "";
+        const finding = {
+          ...diagnosis,
+          operation,
+          handler: history === undefined ? "" : (group ?? handlerOf(history.run, operation)),
+          keyLayer: history === undefined ? "" : (group ?? keyLayerOf(history.run, operation)),
+          invariant: id,
+          isMust: level === "must",
+          scenario,
+          violation,
+          switches,
+        };
+        return withExperiment(finding, judgement.history, diagnose);
+      });
+  });
+}
+
+/**
+ * Takes the first violation of each operation in each scenario, then the second of each. Where a violation happens is
+ * more useful than how often.
+ */
+function inTurns(
+  violations: readonly Found[],
+  histories: ReadonlyMap<string, History>,
+): readonly (Found & { readonly turn: number })[] {
+  const turns = new Map<string, number>();
+  const endpoints = new Map<string, ReadonlyMap<string, string>>();
+  const placeOf = ({ scenario, violation }: Found): string => {
+    const history = histories.get(scenario);
+    if (history === undefined || Object.keys(history.run.endpoints).length < 2) return scenario;
+    const known =
+      endpoints.get(scenario) ?? new Map(history.attempts.map(({ attempt }) => [attempt.id, attempt.endpoint]));
+    endpoints.set(scenario, known);
+    return `${scenario} ${known.get(violation.attempts[0] ?? "")}`;
+  };
+  const inTurn = violations.map((found) => {
+    const place = `${placeOf(found)} ${found.violation.rule?.name}`;
+    const turn = turns.get(place) ?? 0;
+    turns.set(place, turn + 1);
+    return { ...found, turn };
+  });
+  return inTurn.sort((one, other) => one.turn - other.turn);
+}
+
+/** Documented harms that were seen, each limit once. */
+export function reportedLimits({ scenarios }: Judgement): readonly ReportedLimit[] {
+  const seen = new Map<string, ReportedLimit>();
+  for (const { history, findings } of scenarios) {
+    for (const { violation, limit } of findings.flatMap(({ limited }) => limited)) {
+      const id = JSON.stringify(limit);
+      const known = seen.get(id);
+      const first = { ...limit, count: 0, scenario: history.scenario.id, message: violation.message };
+      seen.set(id, { ...(known ?? first), count: (known?.count ?? 0) + 1 });
+    }
+  }
+  return [...seen.values()];
+}

@@ -1,0 +1,39 @@
+/**
+ * Formats an attempt as a command to paste: `curl`, or `rabbitmqadmin` for a message. The command reads the callers'
+ * secrets from environment variables.
+ */
+
+import type { RunFacts } from "../../model/run/event.ts";
+import { isCommand } from "../../model/target/command.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
+import type { ShownAttempt } from "./shown-attempt.ts";
+
+export function curlOf({ request, caller, replica }: ShownAttempt, run: RunFacts): string {
+  if (request.method === "PUBLISH") return publishing(request);
+  if (isCommand(request)) return request.path;
+  const base = (run.urls[replica % Math.max(run.urls.length, 1)] ?? "http://localhost").replace(/\/$/, "");
+  const own = new Set((run.callerHeaders[caller] ?? []).map((name) => name.toLowerCase()));
+  const headers = Object.entries(request.headers).map(([name, value]) =>
+    own.has(name) ? `-H "${name}: $${variableOf(caller, name)}"` : `-H ${quoted(`${name}: ${value}`)}`,
+  );
+  const body = request.body === "" ? [] : [`--data-raw ${quoted(request.body)}`];
+  // curl takes brackets and braces for a list of URLs.
+  const options = /[[{]/.test(base + request.path) ? "-ig" : "-i";
+  return [`curl ${options} -X ${request.method} ${quoted(base + request.path)}`, ...headers, ...body].join(" ");
+}
+
+function publishing({ path: queue, headers, body }: HttpRequest): string {
+  const id = headers["message-id"];
+  const properties = id === undefined ? [] : [`properties=${quoted(JSON.stringify({ message_id: id }))}`];
+  const parts = [`exchange=amq.default`, `routing_key=${quoted(queue)}`, ...properties, `payload=${quoted(body)}`];
+  return ["rabbitmqadmin publish", ...parts].join(" ");
+}
+
+/** The environment variable from which the curl commands take a header of a caller. */
+export function variableOf(caller: string, header: string): string {
+  return `${caller}_${header}`.toUpperCase().replace(/[^A-Z0-9]/g, "_");
+}
+
+export function quoted(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}

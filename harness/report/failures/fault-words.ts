@@ -1,0 +1,33 @@
+/** An injected fault in words that need no manual. */
+import { faultName } from "../../model/run/fault-name.ts";
+import type { FaultWindow, History } from "../../model/run/history.ts";
+import type { TracedStep } from "../../model/run/trace.ts";
+
+type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck">;
+
+/** Such as "a kill of the process at replica 0 (after `insert into orders`)". `steps`: those since it fired. */
+export function faultWords({ fault, replica, link, phase, struck }: Fault, steps: readonly TracedStep[] = []): string {
+  const refused = steps.find((step) => step.type === "statement" && step.hasFailed);
+  const isRead = fault === "write-refused" && refused?.type === "statement" && refused.kind === "read";
+  const place = struck ?? (phase === null ? null : phaseWords(phase));
+  return [
+    isRead ? "a read that the database refuses" : faultName(fault),
+    ...(link === null ? [] : [`on the ${link} link`]),
+    ...(replica === null ? [] : [`at replica ${replica}`]),
+    ...(place === null ? [] : [`(${place})`]),
+  ].join(" ");
+}
+
+/** What follows a response may be the rest of its request. Then no worker was hit. */
+export function withTrueVictim(words: string, { run }: History): string {
+  const endpoints = Object.values(run.endpoints);
+  const hasNoWorker = endpoints.some((one) => one.isCommitLate) && !endpoints.some((one) => one.hasQueue);
+  return hasNoWorker ? words.replace("the worker", "the process") : words;
+}
+
+/** `before-commit` becomes `before the commit`. Other phases are named after a step that was reached. */
+function phaseWords(phase: string): string {
+  const [, when, step] = /^(before|after)-(.+)$/.exec(phase) ?? [];
+  if (step === undefined) return `at the step "${phase.replaceAll("-", " ")}"`;
+  return `${when} ${/\d$/.test(step) ? "" : "the "}${step.replaceAll("-", " ")}`;
+}

@@ -1,0 +1,52 @@
+/** Makes the recipe of a cause for the report. */
+import type { History } from "../../model/run/history.ts";
+import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn, trialIn } from "../../model/run/recipe.ts";
+import { neededIngredients, provingControls } from "../advice/experiment.ts";
+import type { ReportedRecipe, ReportedViolation } from "../report.ts";
+import { withTrueVictim } from "./fault-words.ts";
+import { lettersOf, recipeWords } from "./recipe-words.ts";
+
+export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViolation): ReportedRecipe {
+  const { steps, failed, tries, isFaulty } = recipe;
+  const letters = lettersOf(steps);
+  const fine = provingControls(recipe).filter((one) => one.fine === one.tries);
+  const isOfReplica = trial.faults.some(({ fault }) => fault.endsWith("-replica") || fault === "redeploy");
+  const wording = {
+    letters,
+    hasOverlap: ingredientsOf(steps).includes("overlap"),
+    struck: allSteps(steps).filter((step) => step.do === "during").length === 1 ? trial.faults[0]?.struck : undefined,
+    namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica"),
+  };
+  const wordsOf = (some: Recipe["steps"]) => recipeWords(some, wording).map((words) => withTrueVictim(words, trial));
+  // That a failure needs its retry is worth a line only if it needs nothing else.
+  const others = ingredientsOf(steps).filter((one) => one !== "second-replica" || trialIn(steps) === undefined);
+  const telling = fine.filter(({ without }) => without !== "retry" || others.length === 1);
+  const controls = telling.map((one) => {
+    return { without: one.without, words: wordsOf(one.steps), fine: one.fine, tries: one.tries };
+  });
+  const labels = trial.operations.flatMap(({ operation }) => {
+    const name = operation.slice(operation.indexOf("/") + 1).replace(/~\d+$/, "");
+    // An interleaving numbers its operations.
+    const letter = letters.get(name) ?? letters.get(name.replace(/-\d+$/, ""));
+    return letter === undefined ? [] : [[operation, letter] as const];
+  });
+  const needed = neededIngredients(recipe);
+  // A request for which the plan names no replica goes to the next one.
+  const mayNeedReplica =
+    !ingredientsOf(steps).includes("second-replica") &&
+    new Set(trial.attempts.map(({ attempt }) => attempt.replica)).size > 1 &&
+    requestsIn(steps).some(({ replica }) => replica === undefined);
+  return {
+    words: wordsOf(steps),
+    failed,
+    tries,
+    controls: [...new Map(controls.map((one) => [one.words.join(), one])).values()],
+    ingredients: INGREDIENTS.filter((one) => needed.includes(one) || (one === "second-replica" && mayNeedReplica)),
+    ...(ingredientsOf(steps).includes("second-replica") &&
+      !needed.includes("second-replica") && { failsOnOneToo: true }),
+    labels: Object.fromEntries(labels),
+    steps: [...steps],
+    isFaulty,
+    failure,
+  };
+}

@@ -1,0 +1,47 @@
+/** Finds the differences between two requests. */
+import type { HttpRequest } from "../../model/target/operation.ts";
+
+export interface ChangedField {
+  readonly name: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The fields at the top of two JSON bodies that differ. Null: the bodies are not JSON objects. */
+export function changedFields(
+  one: Pick<HttpRequest, "body">,
+  other: Pick<HttpRequest, "body">,
+): readonly ChangedField[] | null {
+  const [before, after] = [fieldsOf(one.body), fieldsOf(other.body)];
+  if (before === null || after === null) return null;
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
+    const [from, to] = [before.get(name) ?? "left out", after.get(name) ?? "left out"];
+    return from === to ? [] : [{ name, from, to }];
+  });
+}
+
+/** A field as it was written, since parsing would round long numbers. */
+const FIELD = /"((?:[^"\\]|\\.)*)"\s*:\s*("(?:[^"\\]|\\.)*"|[^\s,{}[\]"]+|\{[^{}]*\}|\[[^[\]]*\])/g;
+
+function fieldsOf(body: string): ReadonlyMap<string, string> | null {
+  const text = body.trim();
+  if (!text.startsWith("{") || !text.endsWith("}")) return null;
+  return new Map(
+    [...text.slice(1, -1).matchAll(FIELD)].map(([, name = "", value = ""]) => [name, value.replace(/^"|"$/g, "")]),
+  );
+}
+
+/** Headers that only the later request has, apart from signatures, traces, and Idemproof's control headers. */
+export function addedHeaders(one: HttpRequest, other: HttpRequest): readonly string[] {
+  const isPlain = (name: string): boolean => /^(lab-|traceparent|tracestate|baggage|x-request-id)/.test(name);
+  return Object.keys(other.headers).filter((name) => !(name in one.headers) && !isPlain(name));
+}
+
+/** Two numbers that are equal as 64-bit floats, or as whole numbers. */
+export function isRounded({ from, to }: ChangedField): boolean {
+  return (
+    /^-?[\d.]+$/.test(from) &&
+    /^-?[\d.]+$/.test(to) &&
+    [Math.round, Math.trunc].some((round) => round(Number(from)) === round(Number(to)))
+  );
+}

@@ -1,0 +1,17 @@
+/** The effects of a marker as a report shows them: the rows of the query, or one for each execution of the main write. */
+import type { Effect } from "../../model/run/event.ts";
+import type { History } from "../../model/run/history.ts";
+
+/** Null: unknown. */
+export function shownEffects({ effects, footprints }: History, references: Iterable<string>): readonly Effect[] | null {
+  const markers = [...new Set(references)];
+  if (effects.known) return markers.flatMap((marker) => effects.value.get(marker) ?? []);
+  if (!footprints?.executions) return null;
+  return markers.flatMap((operation) => {
+    const site = footprints.tallies.get(operation)?.find(({ isMain }) => isMain)?.site ?? "";
+    return Array<Effect>(footprints.executions?.get(operation) ?? 0).fill({
+      operation,
+      columns: { "written to": site },
+    });
+  });
+}

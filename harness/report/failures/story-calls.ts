@@ -1,0 +1,27 @@
+/** The part of a story that is about one route of a dependency. */
+import { findingOf } from "../../judge/ledger/call-findings.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { ReportedViolation } from "../report.ts";
+import type { Story } from "./story.ts";
+import { EFFECTS_MAX, namedBy } from "./story-effects.ts";
+
+/** Null: the violation is about something else. */
+export function callStoryOf(
+  history: History,
+  { call, attempts }: ReportedViolation,
+  requests: readonly Recorded[],
+): Pick<Story, "charges" | "calls" | "route"> | null {
+  const finding = call && findingOf(history, { call, attempts });
+  if (finding === undefined) return null;
+  const { kind, calls, effects, allowed } = finding;
+  const { dependency, route, noun } = calls[0];
+  return {
+    route: { finding: kind, dependency, route, noun, effects: effects.length, allowed },
+    calls: calls.slice(0, EFFECTS_MAX).map(({ key, result }) => ({ kind: "charge", key, result })),
+    charges: effects.slice(0, EFFECTS_MAX).map(({ id = null, key, amount, tie }, index) => ({
+      name: `${noun} ${index + 1}`,
+      request: namedBy(id, requests),
+      columns: { route, id: id ?? "", key: key ?? "none", ...(amount && { amount }), "tied by": tie?.by ?? "" },
+    })),
+  };
+}

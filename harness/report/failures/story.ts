@@ -1,0 +1,94 @@
+/** A story describes what happened around one violation, in reading order. Headlines and the evidence of a page are built from it. */
+import type { Headers, Micros } from "../../model/target/operation.ts";
+
+export type { InvariantId } from "../../model/run/invariant.ts";
+
+export interface Story {
+  /** The id of the violation that it proves. */
+  readonly violation: string;
+  /** What one request creates, in the words of its path: `order` for `POST /orders`. */
+  readonly thing: string;
+  /** The table of the effects, if its name is not that of `thing`: an order may write to `credits`. */
+  readonly otherTable?: string;
+  /** The target receives webhooks or messages. */
+  readonly isMessage: boolean;
+  /** The fewest requests that prove it, in order of invocation. */
+  readonly requests: readonly StoryRequest[];
+  /** The second request came with another credential of the same caller. */
+  readonly hasOtherCredential: boolean;
+  /** Further requests with the same key. */
+  readonly more: number;
+  /** The effects of this operation in the database. Null: they are not known. */
+  readonly effects: readonly StoryEffect[] | null;
+  /** How many there are. The list may be cut. */
+  readonly effectCount: number;
+  /** The charges at the mock processor. Null: the operation has none there. */
+  readonly charges: readonly StoryEffect[] | null;
+  /** Calls of the mock processor, in the order of their arrival. Null: there were none, or they are not known. */
+  readonly calls: readonly StoryCall[] | null;
+  /** For a violation about a dependency. Then `charges` and `calls` are those of this route. */
+  readonly route?: StoryRoute;
+  /** States of the key's record at the end of the run. Null: not known. */
+  readonly records: readonly string[] | null;
+}
+
+export interface StoryRoute {
+  readonly finding: string;
+  readonly dependency: string;
+  readonly route: string;
+  /** What a call makes, such as `charge` or `mail`. */
+  readonly noun: string;
+  readonly effects: number;
+  readonly allowed: number;
+}
+
+export interface StoryCall {
+  readonly kind: "charge" | "query";
+  readonly key: string | null;
+  /** Such as `charged` or `failed`. */
+  readonly result: string;
+}
+
+export interface StoryRequest {
+  readonly id: string;
+  /** Its name in the trace, such as `A2`. */
+  readonly label: string;
+  /** Null: it was sent without a key. */
+  readonly key: string | null;
+  readonly caller: string;
+  readonly replica: number;
+  readonly method: string;
+  readonly path: string;
+  readonly headers: Headers;
+  readonly body: string;
+  /** Equal for requests that ask for the same thing. */
+  readonly fingerprint: string;
+  /** The target must refuse its payload. */
+  readonly isInvalid: boolean;
+  readonly invokedAt: Micros;
+  /** Null: it got no response, and the client did not give up either. */
+  readonly completedAt: Micros | null;
+  readonly answer: StoryResponse;
+  /** The lines of the history that record it. Left out if they were not looked up. */
+  readonly lines?: readonly number[];
+}
+
+export interface StoryResponse {
+  /** Null: there was no response. */
+  readonly status: number | null;
+  /** Such as `no response: aborted`. */
+  readonly words: string;
+  readonly headers: Headers;
+  /** It may be cut. */
+  readonly body: string;
+  /** The length of the whole body. */
+  readonly bytes: number;
+}
+
+export interface StoryEffect {
+  /** Such as `order 418`. */
+  readonly name: string;
+  /** The request whose response names it. Null: none of the story's requests. */
+  readonly request: string | null;
+  readonly columns: Readonly<Record<string, string>>;
+}

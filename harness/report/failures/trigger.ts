@@ -1,0 +1,33 @@
+/** The conditions that trigger a defect. */
+import type { KeylessKind } from "../../model/run/related.ts";
+
+/** The most common one first. */
+export const TRIGGERS = [
+  "plain",
+  "concurrent",
+  "error",
+  "other-request",
+  "crash",
+  "stall",
+  "store-loss",
+  "load",
+] as const;
+
+export type Trigger = (typeof TRIGGERS)[number];
+
+/** `action`: the kind of an action without a key. Only the controls of a recipe can show that a defect needs no fault. */
+export function triggerText(trigger: Trigger, action: KeylessKind | undefined): string {
+  const noun = action === "scheduled" ? "run" : "request";
+  if (action !== undefined && trigger === "plain") return `one ${noun} at a time`;
+  return trigger === "concurrent" ? `concurrent ${noun}s` : TRIGGER_WORDS[trigger];
+}
+
+const TRIGGER_WORDS: Readonly<Record<Exclude<Trigger, "concurrent">, string>> = {
+  plain: "one request at a time for this key",
+  error: "an error, a network fault, or a lost response",
+  "other-request": "requests that differ",
+  crash: "a process that crashes or restarts",
+  stall: "a request that stalls",
+  "store-loss": "a store that evicts, restarts, or fails over",
+  load: "many requests at once",
+};

@@ -1,0 +1,90 @@
+/**
+ * The kill matrix shows which invariants caught each broken target, and whether these are the ones that it declares.
+ */
+import type { Result } from "../../model/run/invariant.ts";
+
+export interface ZooResult {
+  readonly id: string;
+  /** The invariants that the target must violate. */
+  readonly declared: readonly string[];
+  /** The only others that it may violate. */
+  readonly possible: readonly string[];
+  readonly violated: readonly string[];
+  /** The id of the repair that the target declares. */
+  readonly repair?: string | undefined;
+  /** The ids of the repairs that the report advises, in its order. */
+  readonly advised?: readonly string[];
+  readonly verdict: Result;
+  readonly reasons: readonly string[];
+}
+
+/** A target whose server or packages this machine lacks. */
+export interface NotRun {
+  readonly id: string;
+  readonly reason: string;
+}
+
+export interface KillMatrix {
+  /** Left out if every target ran. */
+  readonly notRun?: readonly NotRun[];
+  readonly targets: readonly {
+    readonly id: string;
+    readonly verdict: Result;
+    /** Every declared invariant was violated, and otherwise only possible ones. */
+    readonly caught: boolean;
+    readonly declared: readonly string[];
+    readonly violated: readonly string[];
+    readonly missed: readonly string[];
+    readonly undeclared: readonly string[];
+    /** Left out if the declared repair was advised. */
+    readonly wrongRepair?: string;
+  }[];
+  readonly reference: {
+    readonly accused: boolean;
+    readonly violated: readonly string[];
+    readonly verdict: Result;
+    readonly reasons: readonly string[];
+  };
+}
+
+export function killMatrix(targets: readonly ZooResult[], reference: ZooResult): KillMatrix {
+  return {
+    targets: targets.map((result) => {
+      const { id, verdict, declared, violated } = result;
+      const { caught, missed, undeclared } = differenceOf(result);
+      const wrongRepair = wrongRepairOf(result);
+      return { id, verdict, caught, declared, violated, missed, undeclared, ...(wrongRepair && { wrongRepair }) };
+    }),
+    reference: {
+      accused: reference.violated.length > 0,
+      violated: reference.violated,
+      verdict: reference.verdict,
+      reasons: reference.reasons,
+    },
+  };
+}
+
+/** What a target violated, compared with what it declares. */
+export function differenceOf({ declared, possible, violated }: Pick<ZooResult, "declared" | "possible" | "violated">): {
+  readonly caught: boolean;
+  readonly missed: readonly string[];
+  readonly undeclared: readonly string[];
+} {
+  const missed = declared.filter((invariant) => !violated.includes(invariant));
+  const undeclared = violated.filter((invariant) => !declared.includes(invariant) && !possible.includes(invariant));
+  return { caught: violated.length > 0 && missed.length === 0 && undeclared.length === 0, missed, undeclared };
+}
+
+/** In words. Null: the declared repair was advised. */
+export function wrongRepairOf({ repair, advised = [] }: ZooResult): string | null {
+  return repair === undefined || advised.includes(repair)
+    ? null
+    : `expected the repair ${repair}, found ${advised.join(", ") || "none"}`;
+}
+
+/** Idemproof can be trusted if it caught every broken target, advised its repair, and passed the reference. */
+export function zooVerdict({ targets, reference }: KillMatrix): boolean {
+  return (
+    targets.every(({ caught, wrongRepair }) => caught && wrongRepair === undefined) && reference.verdict === "pass"
+  );
+}

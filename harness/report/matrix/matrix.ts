@@ -1,0 +1,70 @@
+/** Several runs side by side: rows are harms and promises, columns are targets. This is the format of matrix.json. */
+
+import type { Invariant, Result } from "../../model/run/invariant.ts";
+import { HARM_IDS, HARMS } from "../../model/target/harm.ts";
+
+export interface Matrix {
+  readonly format: 1;
+  /** Of Idemproof. */
+  readonly version: string;
+  readonly rows: readonly Row[];
+  readonly columns: readonly Column[];
+}
+
+export interface Row {
+  readonly kind: "harm" | "promise";
+  /** Of the harm, or of the invariant. */
+  readonly id: string;
+  readonly statement: string;
+}
+
+export interface Column {
+  /** Unique in the matrix. The reports of the run are in the folder of this name. */
+  readonly name: string;
+  readonly versions: Readonly<Record<string, string>>;
+  readonly verdict: Result | "not-run";
+  /** Why the target was not run, or why its run proves less than it could. */
+  readonly reasons: readonly string[];
+  readonly run: ColumnRun | null;
+  /** By the id of the row. Empty without a run. */
+  readonly cells: Readonly<Record<string, Cell>>;
+}
+
+export interface ColumnRun {
+  readonly startedAt: string;
+  readonly seed: number;
+  readonly attempts: number;
+  readonly scenariosPlayed: number;
+}
+
+/** `limit`: the publisher documents it. `advice`: only a recommendation was not followed. */
+export type Cell =
+  | { readonly state: "held" }
+  | { readonly state: "unchecked" | "inconclusive"; readonly reason: string }
+  | { readonly state: "broken" | "limit" | "advice"; readonly evidence: Evidence };
+
+/** One violation as an example, and where the others are. */
+export interface Evidence {
+  readonly message: string;
+  readonly expected: string;
+  readonly actual: string;
+  /** The number of violations, by scenario. */
+  readonly seenIn: Readonly<Record<string, number>>;
+  /** The place in the run's report.html, from the folder of the matrix. */
+  readonly page: string;
+  /** The command that runs the example's scenario again. */
+  readonly repeat: string;
+}
+
+/** Every harm has a row. A promise has one if a run says something about it. */
+export function matrixOf(columns: readonly Column[], invariants: readonly Invariant[], version: string): Matrix {
+  const harms = HARM_IDS.map((id): Row => ({ kind: "harm", id, statement: HARMS[id] }));
+  const promises = invariants
+    .filter(({ id }) => columns.some((column) => stateOf(column, id) !== "unchecked"))
+    .map(({ id, statement }): Row => ({ kind: "promise", id, statement }));
+  return { format: 1, version, rows: [...harms, ...promises], columns };
+}
+
+export function stateOf({ cells }: Column, row: string): Cell["state"] {
+  return cells[row]?.state ?? "unchecked";
+}

@@ -1,0 +1,69 @@
+/** Joins the open questions of a run, so that its owner gets one for each table, and five at most. */
+import { grouped } from "../../core/grouped.ts";
+import { HARM_IDS } from "../../model/target/harm.ts";
+import type { Report } from "../report.ts";
+import { isQuestion, singleQuestions, type Warning } from "../reporters/questions.ts";
+import { joinedChoices, settingsOf } from "./joined-choices.ts";
+
+const QUESTIONS_MAX = 5;
+
+/** The column in the question about a route. */
+const REPEATED_COLUMN = /^a repeat of .*? runs again: (?!there is |a )(.+?) is .*, not /;
+
+type Topic = readonly [Warning, ...Warning[]];
+
+/** The most important question comes first, and the other warnings come last. The result may be joined again. */
+export function withFewQuestions(warnings: readonly Warning[], watched: Report["watched"]): Warning[] {
+  const { tables = [], footprints = [] } = watched ?? {};
+  const isOfBackground = ({ name }: Warning): number =>
+    Number(footprints.some((one) => one.name === name && one.role === "background"));
+  const ranked = singleQuestions(warnings).toSorted((one, other) => isOfBackground(one) - isOfBackground(other));
+  let topics: readonly Topic[] = [
+    ...grouped(ranked, (one) => columnOfRoute(one, ranked) ?? subjectOf(one, tables)).values(),
+  ];
+  while (topics.length > QUESTIONS_MAX) topics = withOneFewer(topics);
+  return [...topics.map(joinedQuestion), ...warnings.filter((one) => !isQuestion(one))];
+}
+
+function isAboutTable({ choices }: Warning): boolean {
+  return choices.some(({ line }) => line.startsWith("tables."));
+}
+
+/** One line answers all questions about a route, so they stay with its first one. */
+function columnOfRoute({ name }: Warning, all: readonly Warning[]): string | undefined {
+  return REPEATED_COLUMN.exec(all.find((one) => one.name === name)?.message ?? "")?.[1];
+}
+
+/** The table of a column. Other places stand for themselves. */
+function subjectOf(question: Warning, tables: readonly string[]): string {
+  const { name = "" } = question;
+  if (!isAboutTable(question) || tables.includes(name)) return name;
+  return name.replace(/\/.*/s, "").replace(/\.[^.]*$/, "");
+}
+
+/** Joins the last two topics that one line can answer. Only if there are none, it joins the last two of any kind. */
+function withOneFewer(topics: readonly Topic[]): readonly Topic[] {
+  const kindOf = (topic: Topic): string => (isAboutTable(topic[0]) ? "tables" : settingsOf(topic).join("\n"));
+  const [alike] = [...grouped(topics, kindOf).values()].sort((one, other) => other.length - one.length);
+  const [kept, added] = (alike !== undefined && alike.length > 1 ? alike : topics).slice(-2);
+  if (kept === undefined || added === undefined) throw new Error("two topics are needed to join them");
+  return [...topics.filter((one) => one !== kept && one !== added), [...kept, ...added]];
+}
+
+function joinedQuestion(topic: Topic): Warning {
+  const [first] = topic;
+  if (topic.length === 1) return first;
+  const others = [...new Set(topic.map(({ name }) => name))].slice(1);
+  const isOfRoutes = settingsOf(topic).every((line) => /^"?journeys\./.test(line));
+  const how = isOfRoutes
+    ? "Choose one line for each route"
+    : "If they differ, put each name into the line that fits it";
+  const more = `. Also undecided: ${others.join(", ")}. ${how}`;
+  return {
+    ...first,
+    harms: HARM_IDS.filter((harm) => topic.some(({ harms }) => harms?.includes(harm))),
+    message: first.message + (others.length === 0 ? "" : more),
+    choices: joinedChoices(topic),
+    joins: [...topic],
+  };
+}

@@ -1,0 +1,49 @@
+/** Collects from a judgement what the run watched, and its warnings. */
+
+import type { Judgement } from "../../judge/judge.ts";
+import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
+import { workQuestions } from "../../judge/work-questions.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
+import type { Report } from "../report.ts";
+import { watchedCalls } from "./call-warnings.ts";
+import { firstOperationOnly } from "./first-operation.ts";
+import { leadsIn } from "./leads.ts";
+import { untestedTexts } from "./untested.ts";
+
+export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+  const { history } = judgement;
+  const { run, watchedTables } = history;
+  if (run === null) return {};
+  const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
+  const calls = watchedCalls(history);
+  const groups = history.scenarios.flatMap(({ related = [] }) => related);
+  const warnings = [
+    ...ofTables,
+    ...calls.warnings,
+    ...workQuestions(history, judgement.scenarios),
+    ...claimQuestions(history),
+    ...(judgement.unproved ?? []),
+  ];
+  return {
+    watched: {
+      tables: [...tables],
+      dependencies: [...new Set([...calls.dependencies, ...groups.flatMap((one) => one.dependencies)])],
+      queries: (["effects", "totals"] as const).filter((name) =>
+        run.isRelated ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
+      ),
+      ...(run.rules && { rules: [...run.rules] }),
+      omitted: [...omitted, ...calls.omitted, ...(run.groupKinds?.includes("journey") ? [] : untestedTexts(run))],
+      ...(run.isReceiver && { isReceiver: true as const }),
+      ...(run.unrelated && { unrelated: [...run.unrelated] }),
+      ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
+      ...(run.groupKinds && { groupKinds: [...run.groupKinds] }),
+      ...leadsIn(judgement),
+      ...(footprints.length > 0 && { footprints: [...footprints] }),
+    },
+    ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),
+  };
+}
+
+function watchedGroup({ name, kind, trials, ignoredFields }: RelatedGroup) {
+  return { name, trials: trials.length, hasRead: ignoredFields !== null, kind };
+}

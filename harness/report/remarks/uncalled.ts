@@ -1,0 +1,12 @@
+/** What a report says about a dependency that got no call. */
+import type { Report } from "../report.ts";
+
+export function uncalledText(name: string): string {
+  return `no call reached ${name}: check that the target uses \${dependency.${name}}, or HTTPS_PROXY for a host. If a worker makes the calls, start it with start.beside`;
+}
+
+/** What one part of a run left unwatched. A call from any part shows that the address of a dependency is right. */
+export function omittedIn(part: Pick<Report, "watched">, all: readonly Pick<Report, "watched">[]): readonly string[] {
+  const untrue = all.flatMap(({ watched }) => watched?.dependencies ?? []).map(uncalledText);
+  return (part.watched?.omitted ?? []).filter((text) => !untrue.includes(text));
+}

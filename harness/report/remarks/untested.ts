@@ -1,0 +1,10 @@
+/** What a report says about the routes in `untested` of the target file. It changes no verdict. */
+import type { RunFacts } from "../../model/run/event.ts";
+import { fewNames } from "../reporters/few-names.ts";
+
+/** The file has the others. */
+const NAMED_MAX = 6;
+
+export function untestedTexts({ untested }: Pick<RunFacts, "untested">): readonly string[] {
+  return untested === undefined ? [] : [`the target file leaves ${fewNames(untested, NAMED_MAX)} untested`];
+}

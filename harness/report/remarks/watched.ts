@@ -1,0 +1,63 @@
+/** What a run watched for effects, and where its evidence was too weak for a verdict. */
+
+import { z } from "zod";
+import { HARM_IDS } from "../../model/target/harm.ts";
+import { GROUP_LISTS } from "../../model/target/related.ts";
+
+const kind = z.enum([...GROUP_LISTS, "once", "scheduled", "journey"]);
+
+export const watchedSchema = z.strictObject({
+  /** The tables whose change stream was judged. Empty if no operation has an effect in any of them. */
+  tables: z.array(z.string()),
+  /** The dependencies whose calls were recorded. */
+  dependencies: z.array(z.string()),
+  /** Which of `effects` and `totals` the target file has. */
+  queries: z.array(z.string()),
+  rules: z.array(z.string()).optional().describe("The names of the `rules` of the target file, if it has any"),
+  /** What was not watched, and why, in sentences. */
+  omitted: z.array(z.string()),
+  /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
+  isReceiver: z.literal(true).optional(),
+  unrelated: z
+    .array(z.string())
+    .optional()
+    .describe("The deliveries that are in no group of `related`, if there are several"),
+  groups: z
+    .array(z.strictObject({ name: z.string(), trials: z.number(), hasRead: z.boolean(), kind: kind.optional() }))
+    .optional()
+    .describe("Only for the run of `related`: its groups, each with the number of its objects"),
+  groupKinds: z.array(kind).optional().describe("Only for the run of `related`: the kinds of all groups of the file"),
+  leads: z
+    .array(z.strictObject({ harm: z.string(), topic: z.string(), fix: z.string() }))
+    .optional()
+    .describe("What the run saw that may be a harm, each with the line of the target file that makes it a failure"),
+  /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
+  firstOperationOnly: z
+    .strictObject({
+      operation: z.string(),
+      scenarios: z.array(z.string()),
+      apart: z.array(z.string()).optional().describe("The operations that write their keys with other statements"),
+    })
+    .optional(),
+  /** What one fault-free operation writes, and how each write is judged. */
+  footprints: z
+    .array(z.strictObject({ operation: z.string(), name: z.string(), role: z.string(), seen: z.string() }))
+    .optional(),
+});
+
+const singleWarningSchema = z.strictObject({
+  /** The table or column in question. Left out for other warnings, and by older releases. */
+  name: z.string().optional(),
+  /** The harms that stay undecided until the target file settles the question. Left out: none. */
+  harms: z.array(z.enum(HARM_IDS)).readonly().optional(),
+  message: z.string(),
+  /** Each line of the target file resolves the warning in one way. `when` reads like "if it is a log". */
+  choices: z.array(z.strictObject({ when: z.string(), line: z.string() })),
+});
+
+export const warningSchema = singleWarningSchema.extend({
+  joins: z
+    .array(singleWarningSchema)
+    .optional()
+    .describe("If this question stands for several: each of them. `name` is that of the first"),
+});

@@ -1,0 +1,60 @@
+/** What triggers a cause and how to repair it, as labelled lines for every format. */
+
+import { sourceText } from "../../../core/source-line.ts";
+import { recipeLines } from "../../failures/recipe-lines.ts";
+import { triggerText } from "../../failures/trigger.ts";
+import { sequenceLines } from "../../fuzz/sequence-report.ts";
+import type { ReportedViolation } from "../../report.ts";
+import type { FailedRoute } from "../../reported-route.ts";
+import { sourceOf } from "./failure-source.ts";
+import { interleavingTitle } from "./interleaving-text.ts";
+import type { Line } from "./shown-failure.ts";
+import type { ToldCause } from "./told-causes.ts";
+
+export const NO_DIAGNOSIS = "The history shows what happened, but does not prove which change repairs it.";
+
+export function triggerLines(cause: ToldCause): readonly Line[] {
+  const source = sourceOf(cause);
+  return [...occasionLines(cause), ...(source ? [["code", sourceText(source)] as const] : [])];
+}
+
+function occasionLines(cause: ToldCause): readonly Line[] {
+  const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
+  const { route } = cause.lead;
+  if (route) {
+    const others = (cause.operations ?? []).filter((name) => name !== route.name);
+    const plays = cause.recipe ? ` (${cause.recipe.failed} of ${cause.recipe.tries} plays)` : "";
+    return [
+      ["trigger", `${route.trial}${plays}`],
+      ...(others.length > 0 ? [["also in", others.join(", ")] as const] : []),
+    ];
+  }
+  if (cause.recipe !== undefined) return recipeLines(cause);
+  return [
+    ...recipeLines(cause),
+    ...sequenceLines(sequence),
+    ...(trigger === undefined ? [] : [["trigger", triggerText(trigger, action?.kind)] as const]),
+    ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
+    ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
+  ];
+}
+
+/** For a failure of a journey. They have all that its message says. */
+export function routeFailureLines(cause: ToldCause, { got, expected, details }: FailedRoute): readonly Line[] {
+  return [
+    ...triggerLines(cause),
+    ["actual", got],
+    ["expected", expected],
+    ...details.map((text): Line => ["detail", text]),
+  ];
+}
+
+export function adviceLines({ trigger, advice, repair }: ReportedViolation): readonly Line[] {
+  if (trigger === undefined) return repair === undefined ? [] : [["repair", repair]];
+  if (advice === undefined) return [["repair", `unknown. ${NO_DIAGNOSIS}`]];
+  return [
+    ["repair", `${advice.title} (${advice.id})`],
+    ["how", advice.text],
+    ...advice.facts.map((fact): Line => ["evidence", fact]),
+  ];
+}

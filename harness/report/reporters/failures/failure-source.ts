@@ -1,0 +1,14 @@
+/** The line of code that a failure names first. */
+import type { Source } from "../../../core/source-line.ts";
+import type { ToldCause } from "./told-causes.ts";
+
+/** That of the step which the repair is about, or else of the step that the trace points out. */
+export function sourceOf({ recipe, lead }: ToldCause): Source | undefined {
+  const { advice, route, trace } = recipe?.failure ?? lead;
+  const steps = trace?.rows.filter(({ kind }) => kind === "statement" || kind === "call") ?? [];
+  return (
+    advice?.source ??
+    route?.source ??
+    (steps.find(({ mark }) => mark) ?? steps.find(({ notes, source }) => notes && source))?.source
+  );
+}

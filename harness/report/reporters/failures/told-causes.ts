@@ -1,0 +1,119 @@
+/** What is wrong, in the order in which people should read it: harm, then broken promises, then recommendations. */
+
+import { blockedText } from "../../../core/span-text.ts";
+import { HARMS, type Harm } from "../../../model/target/harm.ts";
+import { isJoined } from "../../parts/report-parts.ts";
+import type { Report, ReportedViolation } from "../../report.ts";
+import { routeHeadline } from "../../reported-route.ts";
+import { keylessWords } from "./keyless-words.ts";
+
+type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
+
+export interface ToldCause extends Minimising {
+  /** The harm, or the promise that was broken. */
+  readonly title: string;
+  readonly lead: ReportedViolation;
+  /** Further examples. A report lists only the first violations of each invariant. */
+  readonly others: readonly ReportedViolation[];
+  /** Reported, but it does not fail the run. */
+  readonly isAdvice: boolean;
+  /** `--known` covers all its listed violations. */
+  readonly isKnown: boolean;
+  /** Every scenario that shows it. */
+  readonly scenarios: readonly string[];
+  /** The name by which `again` knows it. Null: `again` keeps only the failures that fail a run. */
+  readonly target: string | null;
+  /** Only for a target file with several parts. */
+  readonly part?: string;
+}
+
+export function toldCauses(report: Report): readonly ToldCause[] {
+  const told = isJoined(report)
+    ? report.parts
+        .flatMap((part) => causesOf(part.report).map((cause) => ({ ...cause, part: part.name })))
+        .sort((one, other) => Number(one.lead.harm === undefined) - Number(other.lead.harm === undefined))
+    : causesOf(report);
+  const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
+  return told.sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+function causesOf(report: Report): ToldCause[] {
+  const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
+  const invariants = new Map(report.invariants.map((one) => [one.id, one]));
+  const causes = report.causes ?? byInvariant(report);
+  return causes.flatMap(({ harm, violation, consequences, scenarios, repair: _, ...minimising }): ToldCause[] => {
+    const lead = byId.get(violation);
+    const invariant = lead && invariants.get(lead.invariant);
+    if (lead === undefined || invariant === undefined) return [];
+    const others = consequences.flatMap((id) => byId.get(id) ?? []);
+    return [
+      {
+        title:
+          (lead.route && routeHeadline(lead.route)) ??
+          keylessWords(minimising.recipe?.failure ?? lead)?.title ??
+          (harm === undefined ? invariant.statement : sentence(harmText(harm, lead))),
+        ...minimising,
+        lead,
+        others,
+        scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
+        isKnown: [lead, ...others].every((one) => isKnown(report, one)),
+        isAdvice: invariant.level !== "must",
+        target: invariant.level === "must" && report.verdict === "fail" && !report.shards ? report.target : null,
+      },
+    ];
+  });
+}
+
+/** A queue has no client, and a message gets no response. */
+function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation): string {
+  if (kind === "claim-outlasts-client") return `a key is ${blockedText(durationMs)}`;
+  if (harm === "stuck" && kind === "blocked-message") return "other messages wait behind one that always fails";
+  if (kind === "wrong-final-state") return "the object ends in an old or wrong state";
+  const isMessage = witnesses.some(({ request }) => request.startsWith("PUBLISH "));
+  return harm === "stuck" && isMessage ? "a message is not acknowledged in time" : HARMS[harm];
+}
+
+export function isKnown({ known }: Report, { invariant, scenario, route }: ReportedViolation): boolean {
+  if (route && known)
+    return !known.new.some(
+      ({ operation, cause, place = "" }) =>
+        operation === route.name && cause === route.disturbance && route.places.includes(place),
+    );
+  return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
+}
+
+/** Follows the title of a cause that does not fail the run. */
+export function standingText(cause: ToldCause): string {
+  return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? " (known)" : "";
+}
+
+/** Precedes the headline of a cause. */
+export function partPrefix({ part }: ToldCause): string {
+  return part === undefined ? "" : `[${part}] `;
+}
+
+/** The headline of a cause that has no story, such as that of a client. */
+export function plainHeadline({ title, lead, recipe }: ToldCause): string {
+  if (lead.rule !== undefined) return `The rule ${lead.rule.name} was broken`;
+  return keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? sentence(lead.message) : title);
+}
+
+/** Reports of the first release have no causes. */
+function byInvariant({ invariants }: Report): NonNullable<Report["causes"]> {
+  return invariants.flatMap(({ violations: [first, ...others] }) =>
+    first === undefined ? [] : [{ violation: first.id, consequences: others.map(({ id }) => id) }],
+  );
+}
+
+/** The line that permits the behaviour, as advice; empty if there is none. */
+export function permitText({ permit }: ReportedViolation): string {
+  return permit === undefined ? "" : `if this is intended, set ${permit} in the target file`;
+}
+
+export function limitText({ says, source, count, scenario }: NonNullable<Report["limits"]>[number]): string {
+  return `"${says}" (${source}): seen ${count} ${count === 1 ? "time" : "times"}, first in ${scenario}`;
+}
+
+export function sentence(words: string): string {
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}

@@ -1,0 +1,121 @@
+/** One cause: the harm, the trace that shows it, its recipe, what to repair, and how to see it fail again. */
+import type { VNode } from "preact";
+import type { Story } from "../../../failures/story.ts";
+import type { Report } from "../../../report.ts";
+import { counted } from "../../counted.ts";
+import { triggerLines } from "../../failures/advice-lines.ts";
+import { commandLines, shownFailure } from "../../failures/shown-failure.ts";
+import { partPrefix, standingText, type ToldCause } from "../../failures/told-causes.ts";
+import { Counts } from "../counts.tsx";
+import { headlineOf } from "../headline.ts";
+import { Lead } from "../lead.tsx";
+import { capitalized } from "../words.ts";
+import { Consequences } from "./consequences.tsx";
+import { Evidence } from "./evidence.tsx";
+import { Repair } from "./repair.tsx";
+import { Logs, TraceView } from "./trace-view.tsx";
+
+export interface CauseProps {
+  readonly cause: ToldCause;
+  readonly story: Story | null;
+  readonly report: Report;
+  readonly isFirst: boolean;
+  /** The cause that follows, for the line at the end of this one. */
+  readonly next: { readonly id: string; readonly headline: string } | null;
+}
+
+type Heading = "h2" | "h3";
+
+const COMMANDS: Readonly<Record<string, string>> = {
+  debug: "Debug it in a running service",
+  replay: "See it fail again",
+  rerun: "See it fail again, from the same seed",
+};
+
+export function CauseSection({ cause, story, report, isFirst, next }: CauseProps): VNode {
+  const { lead } = cause;
+  const shown = shownFailure(cause);
+  const Title = isFirst ? "h1" : "h2";
+  const Heading = isFirst ? "h2" : "h3";
+  return (
+    <section class={isFirst ? "cause first" : "cause"} id={lead.id} aria-labelledby={`${lead.id}-says`}>
+      <div class="head">
+        <div>
+          <Title id={`${lead.id}-says`} class={lead.route && "route"}>
+            {partPrefix(cause) + headlineOf(shown, story)}
+          </Title>
+          <Lead violation={shown} story={story} />
+        </div>
+        <Counts violation={shown} story={story} />
+      </div>
+      <div class={shown.trace ? "explained" : "explained plain"}>
+        {shown.trace && (
+          <div>
+            <Heading>What happened</Heading>
+            <TraceView trace={shown.trace} />
+            <Logs trace={shown.trace} />
+          </div>
+        )}
+        <div class="beside">
+          <Recipe cause={cause} Heading={Heading} />
+          <Repair violation={shown} Heading={Heading} />
+          <Commands cause={cause} Heading={Heading} />
+        </div>
+      </div>
+      <p class="rest">
+        <span>
+          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}${cause.scenarios.length > 1 ? ", such as" : ":"} ${lead.scenario}.`}
+          {report.causes?.length === 1 && " Nothing else failed."}
+        </span>
+        {next !== null && (
+          <span>
+            <strong>Next:</strong> <a href={`#${next.id}`}>{next.headline}</a>
+          </span>
+        )}
+      </p>
+      <Evidence violation={shown} story={story} />
+      <Consequences cause={cause} />
+    </section>
+  );
+}
+
+function Recipe({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNode | null {
+  const lines = triggerLines(cause);
+  if (lines.length === 0) return null;
+  return (
+    <div>
+      <Heading>When it happens</Heading>
+      <dl class="recipe">
+        {lines.flatMap(([label, text]) => [
+          <dt key={`${label} ${text}`} class={label === "fails" ? "harm" : label === "is fine" ? "held" : "soft"}>
+            {capitalized(label)}
+          </dt>,
+          <dd key={text}>{text}</dd>,
+        ])}
+      </dl>
+    </div>
+  );
+}
+
+function Commands({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNode {
+  const commands = commandLines(cause.lead, cause.target).filter(
+    ([label]) => label !== "rerun" || cause.lead.replay === "" || cause.lead.route,
+  );
+  return (
+    <>
+      {commands.map(([label, command]) => (
+        <div key={label}>
+          <Heading>
+            {`${label === "rerun" && cause.lead.route ? "Test only this route" : COMMANDS[label]} `}
+            <button type="button" data-copy={`${cause.lead.id}-${label}`} hidden>
+              Copy
+            </button>
+          </Heading>
+          <pre class="code" id={`${cause.lead.id}-${label}`}>
+            {command}
+          </pre>
+        </div>
+      ))}
+    </>
+  );
+}

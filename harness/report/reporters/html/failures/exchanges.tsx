@@ -1,0 +1,68 @@
+/** Each request beside the others, with its response. What differs between two responses is marked. */
+import type { VNode } from "preact";
+import type { Story, StoryRequest } from "../../../failures/story.ts";
+import { anchorOf } from "../anchor.ts";
+import { responseDetail, responseText } from "../words.ts";
+
+export function Exchanges({ story: { requests } }: { story: Story }): VNode {
+  const [first] = requests;
+  return (
+    <div class="two">
+      {requests.map((request) => {
+        const other = request === first ? requests[1] : first;
+        return (
+          <article key={request.id} id={anchorOf(request.id)}>
+            <h3>{`Request ${request.label}`}</h3>
+            <p class="soft">{`${request.id}${placeText(request)}`}</p>
+            <pre class="code">{requestText(request)}</pre>
+            <p class="soft">{responseDetail(request)}</p>
+            <Response request={request} other={other} />
+          </article>
+        );
+      })}
+    </div>
+  );
+}
+
+/** A history that is very long, or was read from a pipe, is not read again for its lines and headers. */
+function placeText({ lines = [] }: StoryRequest): string {
+  if (lines.length === 0) return ". Some headers of its response are left out, see history.ndjson";
+  return `, ${lines.length === 1 ? "line" : "lines"} ${lines.join(" and ")} of history.ndjson`;
+}
+
+function requestText({ method, path, headers, body }: StoryRequest): string {
+  return [`${method} ${path}`, ...headerLines(headers), "", body].join("\n");
+}
+
+function headerLines(headers: StoryRequest["headers"]): readonly string[] {
+  return Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
+}
+
+function Response({ request, other }: { request: StoryRequest; other: StoryRequest | undefined }): VNode {
+  // Responses of different kinds differ everywhere, so marking the differences would not help.
+  const isAlike = other?.answer.status === request.answer.status;
+  const others = new Set(isAlike && other !== undefined ? linesOf(other) : linesOf(request));
+  const Status = isAlike || other === undefined ? "span" : "mark";
+  return (
+    <pre class="code">
+      <Status>{responseText(request)}</Status>
+      {"\n"}
+      {linesOf(request).map((line, index) => {
+        const Line = others.has(line) ? "span" : "mark";
+        return <Line key={index}>{`${line}\n`}</Line>;
+      })}
+    </pre>
+  );
+}
+
+function linesOf({ answer: { headers, body } }: StoryRequest): readonly string[] {
+  return [...headerLines(headers), "", ...indented(body).split("\n")];
+}
+
+function indented(body: string): string {
+  try {
+    return JSON.stringify(JSON.parse(body), null, 2);
+  } catch {
+    return body;
+  }
+}

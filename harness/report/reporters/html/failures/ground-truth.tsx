@@ -1,0 +1,78 @@
+/** Shows the stored effects of the operation, and the final state of its key. */
+import type { VNode } from "preact";
+import type { Story, StoryEffect } from "../../../failures/story.ts";
+import type { ReportedViolation } from "../../../report.ts";
+import { Scrollable } from "../scrollable.tsx";
+
+const ROWS_MAX = 20;
+
+export function GroundTruthReading({
+  violation: { key },
+  story,
+}: {
+  violation: ReportedViolation;
+  story: Story;
+}): VNode {
+  const { effects, charges, records, more } = story;
+  return (
+    <>
+      <p class="after">
+        {key === null ? (
+          "The request had no key. "
+        ) : (
+          <>
+            Key <code>{key}</code>.{" "}
+          </>
+        )}
+        {records === null ? "" : `Its record at the end: ${records.join(", ") || "none"}. `}
+        {more > 0 && `${more} more requests had this key.`}
+      </p>
+      {effects !== null && <Rows title="The stored effects" rows={effects} story={story} />}
+      {charges !== null && (
+        <Rows
+          title={story.route ? `The effects at ${story.route.dependency}` : "The charges at the processor"}
+          rows={charges}
+          story={story}
+        />
+      )}
+    </>
+  );
+}
+
+function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffect[]; story: Story }): VNode {
+  const columns = Object.keys(rows[0]?.columns ?? {});
+  if (rows.length === 0) return <p class="soft">{`${title}: none for this operation.`}</p>;
+  return (
+    <Scrollable label={`${title}, ${story.violation}`}>
+      <table class="small">
+        <caption>{title}</caption>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column}>{column}</th>
+            ))}
+            <th>Reported to the client</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, ROWS_MAX).map(({ name, columns: values, request }) => (
+            <tr key={name}>
+              {columns.map((column) => (
+                <td key={column} class="mono">
+                  {values[column]}
+                </td>
+              ))}
+              <td>{toldBy(request, story)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {rows.length > ROWS_MAX && <p class="soft">{`and ${rows.length - ROWS_MAX} more rows, see history.ndjson`}</p>}
+    </Scrollable>
+  );
+}
+
+function toldBy(request: string | null, { requests }: Story): string {
+  const label = requests.find(({ id }) => id === request)?.label;
+  return label === undefined ? "by no response above" : `by the response to ${label}`;
+}

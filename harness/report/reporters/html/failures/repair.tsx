@@ -1,0 +1,30 @@
+/** The repair of a cause with the facts that support it, or the statement that the history proves none. */
+import type { VNode } from "preact";
+import type { ReportedViolation } from "../../../report.ts";
+import { NO_DIAGNOSIS } from "../../failures/advice-lines.ts";
+
+interface RepairProps {
+  readonly violation: ReportedViolation;
+  readonly Heading: "h2" | "h3";
+}
+
+export function Repair({ violation: { advice, permit }, Heading }: RepairProps): VNode {
+  const facts = advice?.facts;
+  return (
+    <div>
+      <Heading>{advice === undefined ? "No diagnosis" : `Repair: ${advice.title}`}</Heading>
+      {advice?.code && <pre class="code">{advice.code}</pre>}
+      <p>{advice?.text ?? NO_DIAGNOSIS}</p>
+      {facts !== undefined && (
+        <p>
+          <strong>Evidence:</strong> {facts.join(" ")}
+        </p>
+      )}
+      {permit !== undefined && (
+        <p>
+          If your API means this, permit it in the target file: <code>{permit}</code>
+        </p>
+      )}
+    </div>
+  );
+}

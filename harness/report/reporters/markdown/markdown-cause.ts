@@ -1,0 +1,39 @@
+/** One cause of a failure in Markdown. */
+import { adviceLines, routeFailureLines, triggerLines } from "../failures/advice-lines.ts";
+import { storyLines } from "../failures/failure-text.ts";
+import { commandLines, type Line, requirementText, shownFailure } from "../failures/shown-failure.ts";
+import type { ToldCause } from "../failures/told-causes.ts";
+import { cell } from "./markdown-cell.ts";
+
+export function causeMarkdown(cause: ToldCause): readonly string[] {
+  const { lead, target } = cause;
+  const shown = shownFailure(cause);
+  const facts: readonly Line[] = [
+    ...(shown.route
+      ? routeFailureLines(cause, shown.route)
+      : ([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)] as const)),
+    ...adviceLines(shown),
+  ];
+  return [
+    shown.route
+      ? `- \`${lead.id}\``
+      : `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`${cell(requirementText(cause))})`,
+    ...facts.map(([label, text]) => `  - ${label}: ${cell(text)}`),
+    `  - page: \`report.html#${lead.id}\``,
+    "",
+    ...block("text", storyLines(shown)),
+    ...block(
+      "sh",
+      commandLines(lead, target).flatMap(([label, command]) => [`# ${label}`, command]),
+    ),
+  ];
+}
+
+/** The fence is longer than any run of backticks in the text, which may come from the service. */
+function block(language: string, given: readonly string[]): readonly string[] {
+  if (given.length === 0) return [];
+  const runs = given.flatMap((line) => line.match(/`+/g) ?? []).map(({ length }) => length);
+  const fence = "`".repeat(Math.max(2, ...runs) + 1);
+  const lines = [`${fence}${language}`, ...given.flatMap((line) => line.split("\n")), fence];
+  return [...lines.map((line) => `  ${line}`.trimEnd()), ""];
+}

@@ -1,0 +1,181 @@
+/** The report for pull requests and job summaries. */
+
+import { isKeylessRun, textsFromParts } from "../../parts/report-parts.ts";
+import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
+import type { Report } from "../../report.ts";
+import { contractText } from "../contract-text.ts";
+import { counted } from "../counted.ts";
+import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
+import { shownFailure } from "../failures/shown-failure.ts";
+import { limitText, partPrefix, permitText, sentence, toldCauses } from "../failures/told-causes.ts";
+import { gapsOf } from "../gaps/gaps.ts";
+import { nextSteps } from "../gaps/next-steps.ts";
+import { skipCountLines } from "../gaps/skip-counts.ts";
+import { partsLines } from "../parts-text.ts";
+import { printable } from "../printable.ts";
+import { proofOfRun } from "../proof-table.ts";
+import { questionsOf } from "../questions.ts";
+import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
+import { remarksOf, remarkText } from "../remarks.ts";
+import { allNotes, foldedRoutes } from "../route-rows.ts";
+import { summaryRows } from "../summary-rows.ts";
+import { watchedText } from "../watched-text.ts";
+import { causeMarkdown } from "./markdown-cause.ts";
+import { cell } from "./markdown-cell.ts";
+import { proofMarkdown } from "./proof-markdown.ts";
+
+const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖" };
+
+export function markdownReport(given: Report): string {
+  const report = printable(given);
+  const lines = [
+    titleOf(report),
+    "",
+    `${isKeylessRun(report) ? "" : `Contract ${contractText(report.contract)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    "",
+    ...routes(report),
+    ...summary(report),
+    ...proofMarkdown(proofOfRun(report)),
+    `**${cell(sentence(watchedText(report)))}.**`,
+    "",
+    ...partsLines(report).map((line) => `- ${line}`),
+    ...report.reasons.map((reason) => `- because ${cell(reason)}`),
+    ...knownLines(report).map((line) => `- ${cell(line)}`),
+    ...openScenarios(report),
+    ...questions(report),
+    ...remarksOf(report)
+      .map(remarkText)
+      .map((line) => `- ${cell(line)}`),
+    ...allNotes(report).map((note) => `- note: ${cell(note)}`),
+    "",
+    ...textsFromParts(report, (part) => race(part.race)).flatMap((line) => [cell(line), ""]),
+    ...keys(report),
+    ...gaps(report),
+    "| Invariant | Verdict | Checked | |",
+    "| --- | --- | ---: | --- |",
+    ...report.invariants.map(
+      ({ id, verdict, checked, level, ...rest }) =>
+        `| \`${id}\` | ${marked(stateOf(report, verdict, "invariant", id))}${level === "must" ? "" : ` (${level})`} | ${checked} | ${cell(wordsOn(verdict, rest))} |`,
+    ),
+    "",
+    "| Scenario | Verdict | Attempts | |",
+    "| --- | --- | ---: | --- |",
+    ...report.scenarios.map(
+      ({ id, title, verdict, attempts, reasons, failed }) =>
+        `| \`${id}\` | ${marked(stateOf(report, verdict, "scenario", id))} | ${attempts} | ${cell(failed.join(", ") || reasons[0] || title)} |`,
+    ),
+    "",
+    ...failures(report),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+function titleOf(report: Report): string {
+  const [target, result] = [cell(report.target), resultOf(report)];
+  return result === "pass" && report.shard
+    ? `# ${target}: shard ${shardFinding(report.shard, report)}; ${MERGE_DECIDES}`
+    : `# ${MARKS[result]} ${target}: ${result}`;
+}
+
+function routes(report: Report): string[] {
+  const { rows: shown, folded } = foldedRoutes(report);
+  const rest =
+    folded === undefined ? [] : [`| ${MARKS.skip} ${cell(folded)} | not tested. The HTML and JSON reports list all |`];
+  const rows = shown.map(({ mark, route, text }) => `| ${MARKS[mark]} ${cell(route)} | ${cell(text)} |`);
+  return rows.length === 0 ? [] : ["| Route | A repeat |", "| --- | --- |", ...rows, ...rest, ""];
+}
+
+function summary(report: Report): string[] {
+  const rows = summaryRows(report).map(({ state, label, text }) => `| ${MARKS[state]} ${label} | ${cell(text)} |`);
+  return rows.length === 0 ? [] : ["| Looked for | Result |", "| --- | --- |", ...rows, ""];
+}
+
+function questions(report: Report): string[] {
+  return questionsOf(report).flatMap(({ message, choices }) => [
+    `- ${MARKS.inconclusive} question: ${cell(message)}`,
+    ...choices.map(({ when, line }) => `  - ${cell(when)}: ${cell(line)}`),
+  ]);
+}
+
+function marked(state: keyof typeof MARKS): string {
+  return `${MARKS[state]} ${state}`;
+}
+
+function gaps(report: Report): string[] {
+  const { unchecked, inapplicable } = gapsOf(report);
+  const steps = nextSteps(report);
+  const others = unchecked.filter((gap) => !steps.includes(gap));
+  return [
+    ...skipCountLines(report).flatMap((line) => [`${sentence(line)}.`, ""]),
+    ...(steps.length > 0
+      ? ["To check next:", "", ...steps.map((step, index) => `${index + 1}. ${cell(step)}`), ""]
+      : []),
+    ...(others.length > 0 ? ["Not checked:", "", ...others.map((gap) => `- ${cell(gap)}`), ""] : []),
+    ...(inapplicable.length > 0 ? [`Does not apply to this service: ${cell(inapplicable.join("; "))}.`, ""] : []),
+  ];
+}
+
+/** They make a run inconclusive, even if every invariant held. */
+function openScenarios({ scenarios }: Report): string[] {
+  const open = scenarios.filter(({ verdict }) => verdict === "inconclusive");
+  if (open.length === 0) return [];
+  return [
+    `- ${open.length} of ${scenarios.length} scenarios inconclusive: ${open.map(({ id }) => `\`${id}\``).join(", ")}`,
+  ];
+}
+
+/**
+ * The reason only matters without a verdict. An invariant that held can have one from a scenario with nothing to check.
+ */
+function wordsOn(
+  verdict: Report["verdict"],
+  {
+    statement,
+    violationCount,
+    reasons,
+  }: Pick<Report["invariants"][number], "statement" | "violationCount" | "reasons">,
+): string {
+  if (verdict === "fail") return `${counted(violationCount, "violation")}. ${statement}`;
+  return verdict === "pass" ? statement : (reasons[0] ?? statement);
+}
+
+function race(found: Report["race"]): string[] {
+  if (found === null) return [];
+  const arrival =
+    found.medianArrivalSpreadMicros === null ? "" : `, arrived within ${found.medianArrivalSpreadMicros} µs`;
+  return [
+    `${counted(found.bursts, "burst")}, ${found.overlapped} overlapped. Medians: released within ${found.medianReleaseSpreadMicros} µs${arrival}, ${found.medianInFlight} in flight.`,
+  ];
+}
+
+function keys(report: Report): string[] {
+  const unresolved = report.reconciliation.unresolved.map(
+    (one) =>
+      `- unresolved: \`${one.reference}\` in \`${one.scenario}\`, key ${one.key === null ? "none" : `\`${one.key}\``}: ${cell(knownText(one))}`,
+  );
+  return [
+    `${sentence(countsLabel(report))}: ${cell(countsText(report))}.`,
+    "",
+    ...(unresolved.length > 0 ? [...unresolved, ""] : []),
+  ];
+}
+
+function failures(report: Report): string[] {
+  const limits = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
+  const causes = toldCauses(report).flatMap((cause) => {
+    const { title, others, isAdvice, isKnown } = cause;
+    const permit = permitText(shownFailure(cause));
+    return [
+      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}`,
+      "",
+      ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
+      ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
+      ...causeMarkdown(cause),
+      ...(permit === "" ? [] : [`${cell(permit)}.`, ""]),
+      ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
+      ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
+      ...(others.length === 0 ? [] : [""]),
+    ];
+  });
+  return [...causes, ...(limits.length === 0 ? [] : ["## Documented limits that were seen", "", ...limits, ""])];
+}

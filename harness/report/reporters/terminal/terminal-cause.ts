@@ -1,0 +1,102 @@
+/** One cause of a failure for the terminal: its headline, its recipe, its trace, its repair, and the commands that repeat it. */
+import { escaped } from "../../../core/escaped.ts";
+import { variableOf } from "../../failures/curl.ts";
+import type { Story } from "../../failures/story.ts";
+import type { Report, ReportedViolation } from "../../report.ts";
+import { counted } from "../counted.ts";
+import { adviceLines, routeFailureLines, triggerLines } from "../failures/advice-lines.ts";
+import { storyLines } from "../failures/failure-text.ts";
+import { commandLines, type Line, requirementText, shownFailure } from "../failures/shown-failure.ts";
+import {
+  limitText,
+  partPrefix,
+  permitText,
+  plainHeadline,
+  standingText,
+  type ToldCause,
+  toldCauses,
+} from "../failures/told-causes.ts";
+import { headlineOf } from "../html/headline.ts";
+import { type Colors, MARKS, mark } from "./terminal-style.ts";
+
+export interface CauseOptions {
+  /** Names of each caller's headers. The curl commands need their values. */
+  readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
+  /** The path of report.html. Left out if none is written. */
+  readonly page?: string;
+  /** Left out for a client. */
+  readonly stories?: readonly Story[];
+}
+
+export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colors): readonly string[] {
+  const { title, lead, others, scenarios, target } = cause;
+  const shown = shownFailure(cause);
+  const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
+  const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
+  if (shown.route)
+    return [
+      `${markOf(cause, colors)} ${colors.bold(partPrefix(cause) + title)}${standingText(cause)}`,
+      ...labelled(routeFailureLines(cause, shown.route)),
+      "",
+      ...story.map((line) => `  ${line}`.trimEnd()),
+      "",
+      ...labelled(shown.advice ? adviceLines(shown) : []),
+      ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
+      ...labelled(commandLines(lead, target)),
+      "",
+    ];
+  return [
+    colors.bold(partPrefix(cause) + headline(cause, options)),
+    `${markOf(cause, colors)} ${shown.invariant}  ${title}${standingText(cause)}`,
+    `    ${shown.message}`,
+    ...labelled([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)]),
+    ...(shown.trace === undefined
+      ? [...labelled(shown.key === null ? [] : [["key", shown.key]]), ...story.map((line) => `    ${line}`)]
+      : ["", ...story.map((line) => `  ${line}`.trimEnd()), ""]),
+    ...labelled(adviceLines(shown)),
+    ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
+    ...labelled([
+      ["found in", `${lead.scenario}${requirementText(cause)}`],
+      ["seen in", `${counted(scenarios.length, "scenario")}${alsoText(lead, others)}`],
+      ...commandLines(lead, target),
+      ...(options.page === undefined ? [] : [["page", `${options.page}#${lead.id}`] as const]),
+    ]),
+    "",
+  ];
+}
+
+export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
+  const { id, scenario } = cause.lead;
+  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}: ${id} in ${scenario}`;
+}
+
+export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {
+  const label = colors.yellow(`${MARKS.inconclusive} documented limit`);
+  return limits.map((limit) => `${label}  ${limit.harm}, ${limit.when}: ${limitText(limit)}`);
+}
+
+export function secretLines(report: Report, { callerHeaders }: CauseOptions, colors: Colors): readonly string[] {
+  if (toldCauses(report).every((cause) => shownFailure(cause).trace?.curl === undefined)) return [];
+  const variables = Object.entries(callerHeaders).flatMap(([caller, names]) =>
+    names.map((name) => variableOf(caller, name)),
+  );
+  if (variables.length === 0) return [];
+  return [
+    colors.dim(`The curl commands take the callers' secrets from these environment variables: ${variables.join(", ")}`),
+    "",
+  ];
+}
+
+function headline(cause: ToldCause, { stories }: CauseOptions): string {
+  if (stories === undefined) return plainHeadline(cause);
+  return escaped(headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === cause.lead.id) ?? null));
+}
+
+function markOf({ isAdvice, isKnown }: ToldCause, colors: Colors): string {
+  return mark(isAdvice || isKnown ? "known" : "fail", colors);
+}
+
+function alsoText({ invariant }: ReportedViolation, others: readonly ReportedViolation[]): string {
+  const broken = [...new Set(others.map((one) => one.invariant))].filter((id) => id !== invariant);
+  return broken.length === 0 ? "" : `; also violates ${broken.join(", ")}`;
+}

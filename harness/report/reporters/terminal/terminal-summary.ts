@@ -1,0 +1,119 @@
+/** The lines that both forms of the terminal report share: the title, the harms, the keys, and the verdict. */
+
+import { exitCodeOf } from "../../../core/exit.ts";
+import { isJoined, isKeylessRun } from "../../parts/report-parts.ts";
+import type { Report } from "../../report.ts";
+import { contractText } from "../contract-text.ts";
+import { counted } from "../counted.ts";
+import { stateOf } from "../failures/known-text.ts";
+import { gapsOf } from "../gaps/gaps.ts";
+import { nextSteps } from "../gaps/next-steps.ts";
+import { partsLines } from "../parts-text.ts";
+import { questionLines, questionsOf } from "../questions.ts";
+import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
+import { summaryRows } from "../summary-rows.ts";
+import { isResponsesOnly } from "../watched-text.ts";
+import { type Ending, lastLine, timeText } from "./last-line.ts";
+import { type Colors, MARKS, mark } from "./terminal-style.ts";
+
+type Verdict = Report["verdict"];
+
+const UNRESOLVED_SHOWN_MAX = 10;
+
+export function titleLine(report: Report, colors: Colors): string {
+  const { target, contract, seed, starts } = report;
+  const promised = isKeylessRun(report) ? "" : `  contract ${contractText(contract)}`;
+  return `${colors.bold(`idemproof ${target}`)}${promised}  ${colors.dim(`(${starts ? counted(starts.length, "start") : `seed ${seed}`})`)}`;
+}
+
+const LABEL_CHARACTERS = 20;
+
+export function harmLines(report: Report, colors: Colors): readonly string[] {
+  return summaryRows(report).map(
+    ({ state, label, text }) => `  ${mark(state, colors)} ${label.padEnd(LABEL_CHARACTERS)}${text}`,
+  );
+}
+
+export function openQuestionLines(report: Report, colors: Colors): readonly string[] {
+  return questionsOf(report).flatMap(questionLines).map(colors.yellow);
+}
+
+export function keyLines(report: Report, colors: Colors): string[] {
+  const { reconciliation, watched } = report;
+  const { unresolved, counts } = reconciliation;
+  const shown = unresolved.slice(0, UNRESOLVED_SHOWN_MAX);
+  const more = counts["unresolved-unknown"] - shown.length;
+  return [
+    `${countsLabel(report, watched?.groups && !isJoined(report) ? "objects" : "keys")}: ${countsText(report)}`,
+    ...shown.map(
+      (one) =>
+        `  ${colors.yellow(`${MARKS.inconclusive} ${one.reference}`)} in ${one.scenario}, key ${one.key ?? "none"}: ${knownText(one)}`,
+    ),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+  ];
+}
+
+export function nextStepLines(report: Report, { isNarrowed }: { isNarrowed?: boolean }, colors: Colors): string[] {
+  const steps = nextSteps(report, isNarrowed).map((step, index) => `  ${index + 1}. ${step}`);
+  return steps.length === 0 ? [] : [colors.bold("to check next:"), ...steps];
+}
+
+/** One inconclusive scenario makes a run inconclusive, even if no invariant is. */
+export function inconclusiveReason(report: Report, result: Verdict): readonly string[] {
+  const [reason] = gapsOf(report).inconclusive;
+  if (result !== "inconclusive" || report.reasons.length > 0 || reason === undefined) return [];
+  const count = report.scenarios.filter(({ verdict }) => verdict === "inconclusive").length;
+  if (count === 0) return [`an invariant is inconclusive: ${reason}`];
+  return [`${counted(count, "scenario")} ${count === 1 ? "is inconclusive:" : "are inconclusive, such as"} ${reason}`];
+}
+
+/** Beside another result, a reason says what stays undecided. `result` is null for the cause of a failure. */
+export function reasonLine(reason: string, result: Verdict | null): string {
+  if (result === null) return `failed because ${reason}`;
+  return `${result === "inconclusive" ? "" : "partly "}inconclusive because ${reason}`;
+}
+
+/** A question stands above in full. */
+function withoutRepeat(reason: string, report: Report): string {
+  const question = questionsOf(report).find(({ message }) => message === reason);
+  return question === undefined ? reason : `the question about ${question.name} is open`;
+}
+
+const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
+
+export function summaryLines(report: Report, result: Verdict, ending: Ending, colors: Colors): string[] {
+  const count = (verdict: Verdict): number =>
+    report.invariants.filter((invariant) => invariant.verdict === verdict).length;
+  const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
+  const violated = broken.filter(({ id }) => stateOf(report, "fail", "invariant", id) === "fail").length;
+  const advised = count("fail") - broken.length;
+  const advice = advised === 0 ? "" : `, ${advised} not as recommended`;
+  // A scenario or the run itself can be inconclusive while no invariant is.
+  const isElsewhere = result === "inconclusive" && count("inconclusive") === 0;
+  const undecided = isElsewhere ? "" : `, ${count("inconclusive")} inconclusive`;
+  const held = count("pass") === 1 ? "1 invariant holds" : `${count("pass")} invariants hold`;
+  const counts = `${held}, ${violated} violated${advice}${undecided}, ${count("skip")} skipped`;
+  const open = (["inconclusive", "skip"] as const).flatMap((verdict) => {
+    const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;
+    return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];
+  });
+  const known =
+    broken.length === violated
+      ? ""
+      : violated > 0
+        ? `; ${broken.length - violated} known to be violated`
+        : `; no new failure, ${report.causes?.length ?? broken.length} known`;
+  const scope = isResponsesOnly(report) && report.ending !== "interrupted" ? "; judged responses only" : "";
+  const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
+  const byLimit: readonly string[] =
+    result === (report.known?.result ?? report.verdict)
+      ? []
+      : ["a documented limit was seen, and --fail-on-limits is set"];
+  return [
+    ...partsLines(report),
+    ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
+      colors.yellow(reasonLine(withoutRepeat(reason, report), byLimit.includes(reason) ? null : result)),
+    ),
+    lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
+  ];
+}

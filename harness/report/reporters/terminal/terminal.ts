@@ -1,0 +1,130 @@
+/** The report for the terminal with `--verbose`: every scenario, invariant, and failure. The summary comes last. */
+
+import pc from "picocolors";
+import { textsFromParts } from "../../parts/report-parts.ts";
+import type { Report } from "../../report.ts";
+import { counted } from "../counted.ts";
+import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
+import { toldCauses } from "../failures/told-causes.ts";
+import { foldedSkips } from "../gaps/folded-skips.ts";
+import { gapsOf } from "../gaps/gaps.ts";
+import { printable } from "../printable.ts";
+import { proofOfRun } from "../proof-table.ts";
+import { remarksOf, remarkText } from "../remarks.ts";
+import { allNotes, routeRows } from "../route-rows.ts";
+import { watchedText } from "../watched-text.ts";
+import type { Ending } from "./last-line.ts";
+import { proofLines } from "./proof-terminal.ts";
+import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
+import { obstacleLines, routeLines } from "./terminal-routes.ts";
+import { type Colors, mark } from "./terminal-style.ts";
+import { harmLines, keyLines, nextStepLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
+
+/** A longer reason is shown once, and later lines refer to the first scenario that has it. */
+const REPEATED_CHARACTERS_MAX = 80;
+
+export interface TerminalOptions extends CauseOptions, Ending {
+  readonly color: boolean;
+  /** What decides the exit code. Default: the verdict after `--known`. */
+  readonly result?: Report["verdict"] | undefined;
+  /** The user chose only some scenarios. */
+  readonly isNarrowed?: boolean;
+}
+
+export function terminalReport(given: Report, options: TerminalOptions): string {
+  const report = printable(given);
+  const colors = pc.createColors(options.color);
+  const lines = [
+    ...head(report, colors),
+    ...scenarios(report, colors),
+    ...invariants(report, colors),
+    ...gapLines(report, colors),
+    ...failures(report, options, colors),
+    ...harmLines(report, colors),
+    ...keyLines(report, colors),
+    ...proofLines(proofOfRun(report), colors),
+    ...openQuestionLines(report, colors),
+    ...knownLines(report).map((line) => colors.bold(line)),
+    ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),
+    ...summaryLines(report, options.result ?? resultOf(report), options, colors),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+function head(report: Report, colors: Colors): string[] {
+  const notes = allNotes(report);
+  const lines = [
+    titleLine(report, colors),
+    watchedText(report),
+    ...routeLines({ rows: routeRows(report) }, colors),
+    ...obstacleLines(report),
+  ];
+  lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
+  lines.push(...remarksOf(report).map(remarkText));
+  for (const note of notes) lines.push(colors.yellow(`note: ${note}`));
+  return [...lines, ""];
+}
+
+function raceLine(race: NonNullable<Report["race"]>): string {
+  const { medianArrivalSpreadMicros: arrival, medianReleaseSpreadMicros: release } = race;
+  const spread = arrival === null ? `released within ${release} µs` : `arrived within ${arrival} µs`;
+  return `${counted(race.bursts, "burst")}, ${race.overlapped} overlapped, ${spread}, ${race.medianInFlight} in flight (medians)`;
+}
+
+function scenarios(report: Report, colors: Colors): string[] {
+  const shownAt = new Map<string, string>();
+  const ran = report.scenarios.filter(({ verdict }) => verdict !== "skip");
+  const lines = ran.map(({ id, verdict, attempts, reasons, failed }) => {
+    const why =
+      verdict === "fail"
+        ? failed.join(", ")
+        : verdict === "pass"
+          ? [`${attempts} attempts`, ...reasons].join("; not checked: ")
+          : shownOnce(reasons[0] ?? "", id, shownAt);
+    return `  ${mark(stateOf(report, verdict, "scenario", id), colors)} ${id.padEnd(width(report.scenarios))}  ${colors.dim(why)}`;
+  });
+  const skips = textsFromParts(report, foldedSkips).map((line) => `  ${mark("skip", colors)} ${colors.dim(line)}`);
+  return [colors.bold("Scenarios"), ...lines, ...skips, ""];
+}
+
+/** Several scenarios often lack the same thing. */
+function shownOnce(reason: string, id: string, shownAt: Map<string, string>): string {
+  const first = shownAt.get(reason);
+  if (first === undefined) shownAt.set(reason, id);
+  return first === undefined || reason.length <= REPEATED_CHARACTERS_MAX ? reason : `same as ${first}`;
+}
+
+function invariants(report: Report, colors: Colors): string[] {
+  const lines = report.invariants.map(({ id, verdict, level, checked, violationCount, reasons }) => {
+    const why =
+      verdict === "fail"
+        ? `${counted(violationCount, "violation")} in ${checked} checked${level === "must" ? "" : ` (level ${level}: does not fail the run)`}`
+        : verdict === "pass"
+          ? `${checked} checked`
+          : (reasons[0] ?? "");
+    return `  ${mark(stateOf(report, verdict, "invariant", id), colors)} ${id.padEnd(width(report.invariants))}  ${colors.dim(why)}`;
+  });
+  return [colors.bold("Invariants"), ...lines, ""];
+}
+
+function gapLines(report: Report, colors: Colors): string[] {
+  const { unchecked, inapplicable } = gapsOf(report);
+  return [
+    ...(unchecked.length > 0 ? [colors.bold("Not checked"), ...unchecked.map((gap) => `  ${gap}`), ""] : []),
+    ...(inapplicable.length > 0 ? [`does not apply to this service: ${inapplicable.join("; ")}`, ""] : []),
+  ];
+}
+
+export function failures(report: Report, options: TerminalOptions, colors: Colors): string[] {
+  const limits = limitLines(report, colors);
+  const causes = toldCauses(report);
+  return [
+    ...causes.flatMap((cause) => causeLines(cause, options, colors)),
+    ...(limits.length === 0 ? [] : [...limits, ""]),
+    ...(causes.length === 0 ? [] : secretLines(report, options, colors)),
+  ];
+}
+
+function width(rows: readonly { readonly id: string }[]): number {
+  return Math.max(0, ...rows.map(({ id }) => id.length));
+}

@@ -1,0 +1,11 @@
+/** `bench` compares with a way around the key layer. It must differ from the usual way, or every cost would be zero. */
+import { isMap, type Json, type Path, valueIn } from "../file-value.ts";
+import type { Mistake } from "../mistake.ts";
+
+export function withoutKeyLayer(map: Json, path: Path, names: readonly string[]): readonly Mistake[] {
+  const given = valueIn(map, path);
+  if (!isMap(given) || names.some((name) => given[name] !== undefined)) return [];
+  return [
+    { path, problem: `found an empty map, expected ${names.join(" or ")}, which switch off the handling of keys` },
+  ];
+}

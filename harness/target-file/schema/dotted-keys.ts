@@ -1,0 +1,38 @@
+/** Reports print a key with its path, as in `tables.count: [fees]`. Such a line may be pasted into a target file as it is. */
+import { isMap } from "../file-value.ts";
+
+export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "dependencies"];
+const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
+/** The answer for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
+export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
+
+/** The line wins over the same key in the nested form. Only keys at the top are read in this way. */
+export function withDottedKeys(input: unknown): unknown {
+  if (!isMap(input)) return input;
+  const dotted = Object.entries(input).filter(([name]) => isDottedKey(name));
+  const others = Object.fromEntries(Object.entries(input).filter(([name]) => dotted.every(([one]) => one !== name)));
+  return dotted.reduce<unknown>((file, [name, value]) => withValue(file, pathOf(name), value), others);
+}
+
+export function isDottedKey(key: string): boolean {
+  return DOTTED.test(key) || ROUTE_KEY.test(key);
+}
+
+function pathOf(key: string): readonly string[] {
+  const [, journey, route] = ROUTE_KEY.exec(key) ?? [];
+  return journey && route ? ["journeys", journey, "routes", route] : key.split(".");
+}
+
+function withValue(map: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
+  if (name === undefined) return value;
+  const known = isMap(map) ? map : longRead(map);
+  // A question names only its own route, so its line adds to the earlier answers.
+  const earlier = name === "safe" && known[name];
+  if (Array.isArray(earlier) && Array.isArray(value)) return { ...known, [name]: [...earlier, ...value] };
+  return { ...known, [name]: withValue(known[name], rest, value) };
+}
+
+/** The `read` of a group may be a text, such as `GET /plan`. */
+function longRead(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === "string" && value.startsWith("GET /") ? { path: value.slice("GET ".length) } : {};
+}

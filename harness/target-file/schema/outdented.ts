@@ -1,0 +1,16 @@
+/** A key that is indented too little becomes an entry of its own, such as an operation with the name `success`. */
+
+import type { Mistake } from "../mistake.ts";
+import { type Form, formsAt, namesIn } from "./form.ts";
+
+/** Adds the likely cause to a mistake in such an entry. Null: the entry does not have the name of one of its own keys. */
+export function outdented(mistake: Mistake, root: Form): Mistake | null {
+  const [map, name] = mistake.path;
+  if (typeof map !== "string" || typeof name !== "string") return null;
+  const isKey = formsAt(root, [map]).some(
+    ({ additionalProperties: entry }) => typeof entry === "object" && namesIn(entry).includes(name),
+  );
+  return isKey
+    ? { ...mistake, problem: `${mistake.problem}. If ${name} belongs to the entry above it, indent it further` }
+    : null;
+}

@@ -1,0 +1,24 @@
+/** Reads a JSON file that people edit. It may have a trailing comma, and its mistakes are named with their lines. */
+import type { z } from "zod";
+import { lineOf } from "../mistake.ts";
+import { asMeant } from "../schema/as-meant.ts";
+import { formOf } from "../schema/form.ts";
+import { schemaMistakes } from "../schema/schema-mistakes.ts";
+import { YamlSource } from "./yaml-source.ts";
+
+/** Each mistake begins with its line and column. */
+export function editedJson<Value>(
+  text: string,
+  schema: z.ZodType<Value>,
+): { readonly value: Value } | { readonly mistakes: readonly string[] } {
+  const source = new YamlSource(text.replaceAll(/^\s*?\/\/.*/gm, (comment) => comment.replace("//", " #")));
+  const value = asMeant(source.value, formOf(schema));
+  const parsed = schema.safeParse(value);
+  if (parsed.success && source.problems.length === 0) return { value: parsed.data };
+  const mistakes =
+    parsed.success || value === undefined ? [] : schemaMistakes(parsed.error.issues, formOf(schema), value);
+  const placed = mistakes.map((one) => ({ ...source.positionOf(one.path, one.isName), problem: lineOf(one) }));
+  return {
+    mistakes: [...source.problems, ...placed].map(({ line, column, problem }) => `${line}:${column}: ${problem}`),
+  };
+}

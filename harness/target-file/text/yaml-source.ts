@@ -1,0 +1,166 @@
+/** A YAML text that knows where each of its values is, so that a message can name the line of a mistake. */
+
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  type Pair,
+  parseDocument,
+  type YAMLMap,
+} from "yaml";
+import { messageOf } from "../../core/fail.ts";
+import { duplicateNames } from "./duplicate-names.ts";
+import { COMMENT } from "./foreign-text.ts";
+import { isDeeperThan, isTextDeeperThan } from "./nesting.ts";
+import { keepAsTyped } from "./typed-scalars.ts";
+import { brokenReferences, isMerge } from "./yaml-references.ts";
+import { syntaxProblems } from "./yaml-syntax.ts";
+
+export interface Position {
+  readonly line: number;
+  readonly column: number;
+}
+
+export interface PlacedProblem extends Position {
+  readonly problem: string;
+}
+
+/** A small file with more aliases can expand to gigabytes. No target file needs so many. */
+const ALIASES_MAX = 100;
+/** Deeper than any request body. Recursive readers of deeper values could exhaust the stack and end the process. */
+const DEPTH_MAX = 64;
+const TOO_DEEP = `found values nested more than ${DEPTH_MAX} deep`;
+
+export class YamlSource {
+  readonly #document: Document | null;
+  readonly #text: string;
+  readonly #lines = new LineCounter();
+  /** By name, for the maps that were searched. */
+  readonly #pairs = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
+  /** Undefined if the text cannot be read. */
+  readonly value: unknown;
+  readonly problems: readonly PlacedProblem[];
+
+  constructor(text: string) {
+    const problems: PlacedProblem[] = [];
+    this.#text = text;
+    this.#document = this.#parse(text, problems);
+    this.value = this.#read(this.#document, problems);
+    this.problems = problems;
+  }
+
+  /**
+   * Where the value at a path begins, or its name with `isName`. For a value that is missing, where the name of the map
+   * begins that should contain it.
+   */
+  positionOf(path: readonly PropertyKey[], isName = false): Position {
+    let node: Node | null | undefined = this.#document?.contents;
+    let offset = node?.range?.[0] ?? 0;
+    for (const [index, name] of path.entries()) {
+      const step = this.#step(node, name);
+      if (step === undefined) break;
+      const isLast = index === path.length - 1;
+      node = step.value;
+      offset = isLast && !isName && step.value?.range ? step.value.range[0] : step.offset;
+    }
+    return this.#position(offset);
+  }
+
+  /** The text at a path with its line breaks, also those that YAML turns into spaces. Escapes stay as they are typed. */
+  typedTextAt(path: readonly PropertyKey[]): string | undefined {
+    const root: Node | null | undefined = this.#document?.contents;
+    const node = this.#resolve(path.reduce((parent, name) => this.#step(parent, name)?.value, root));
+    if (!isScalar(node) || !node.range) return undefined;
+    const typed = this.#text.slice(node.range[0], node.range[1]);
+    if (node.type === "PLAIN") return typed;
+    return node.type?.startsWith("QUOTE") ? typed.slice(1, -1) : typed.slice(typed.indexOf("\n") + 1);
+  }
+
+  /** Null after an error that makes the rest a guess. */
+  #parse(text: string, problems: PlacedProblem[]): Document | null {
+    if (isTextDeeperThan(text, DEPTH_MAX)) {
+      problems.push({ line: 1, column: 1, problem: TOO_DEEP });
+      return null;
+    }
+    const options = { lineCounter: this.#lines, prettyErrors: false, merge: true, logLevel: "error" } as const;
+    const document = parseDocument(text, { ...options, uniqueKeys: false });
+    document.errors = [...document.errors, ...duplicateNames(document)].sort((one, other) => one.pos[0] - other.pos[0]);
+    for (const { offset, problem } of syntaxProblems(document, text)) {
+      problems.push({ ...this.#position(offset), problem });
+    }
+    // The comment has become a part of a name.
+    if (problems.some(({ problem }) => problem === COMMENT)) return null;
+    // A name that occurs twice leaves the rest readable.
+    return document.errors.every(({ code }) => code === "DUPLICATE_KEY") ? document : null;
+  }
+
+  #read(document: Document | null, problems: PlacedProblem[]): unknown {
+    if (document === null) return undefined;
+    const broken = brokenReferences(document);
+    problems.push(...broken.map(({ offset, problem }) => ({ ...this.#position(offset), problem })));
+    if (broken.length > 0) return undefined;
+    try {
+      keepAsTyped(document);
+      const value: unknown = document.toJS({ maxAliasCount: ALIASES_MAX });
+      if (!isDeeperThan(value, DEPTH_MAX)) return value;
+      problems.push({ line: 1, column: 1, problem: TOO_DEEP });
+    } catch (error) {
+      problems.push({ line: 1, column: 1, problem: unreadable(error) });
+    }
+    return undefined;
+  }
+
+  #step(node: Node | null | undefined, name: PropertyKey): { value: Node | null; offset: number } | undefined {
+    const resolved = this.#resolve(node);
+    if (isSeq(resolved)) {
+      const item = resolved.items[Number(name)];
+      return isNode(item) ? { value: item, offset: item.range?.[0] ?? 0 } : undefined;
+    }
+    if (!isMap(resolved)) return undefined;
+    const pair = this.#pairIn(resolved, String(name));
+    if (pair === undefined) return undefined;
+    const offset = isNode(pair.key) ? (pair.key.range?.[0] ?? 0) : 0;
+    return { value: isNode(pair.value) ? pair.value : null, offset };
+  }
+
+  /** The pair with a name: the map's own, or else one that `<<` merges in. */
+  #pairIn(map: YAMLMap, name: string): Pair | undefined {
+    const pairs = this.#pairs.get(map) ?? new Map(map.items.map((pair) => [nameOf(pair), pair]));
+    this.#pairs.set(map, pairs);
+    const own = pairs.get(name);
+    if (own) return own;
+    for (const { value } of map.items.filter(isMerge)) {
+      const source = this.#resolve(isNode(value) ? value : null);
+      for (const one of isSeq(source) ? source.items : [source]) {
+        const merged = this.#resolve(isNode(one) ? one : null);
+        const found = isMap(merged) ? this.#pairIn(merged, name) : undefined;
+        if (found) return found;
+      }
+    }
+    return undefined;
+  }
+
+  #resolve(node: Node | null | undefined): Node | null | undefined {
+    return isAlias(node) && this.#document ? node.resolve(this.#document) : node;
+  }
+
+  #position(offset: number): Position {
+    const { line, col } = this.#lines.linePos(offset);
+    return { line: Math.max(line, 1), column: Math.max(col, 1) };
+  }
+}
+
+function nameOf({ key }: Pair): string {
+  return String(isScalar(key) ? key.value : key);
+}
+
+function unreadable(error: unknown): string {
+  return /excessive alias count/i.test(messageOf(error))
+    ? `found more than ${ALIASES_MAX} values made by aliases (*name), expected a plain file`
+    : `found invalid YAML: ${messageOf(error)}`;
+}
