@@ -29,7 +29,7 @@ test("a journey needs a service that the run starts", async () => {
 
 test("a file becomes the command that plays it", async () => {
   const { file } = await read("{ a: { file: my a.http } }");
-  expect(file.journeys?.["a"]?.command).toMatch(/journeys\/main\.js'? '\/.*\/my a\.http'$/);
+  expect(file.journeys?.["a"]?.command).toMatch(/player\/main\.js'? '\/.*\/my a\.http'$/);
 });
 
 test("a saved step cannot use a value that no earlier step takes", async () => {

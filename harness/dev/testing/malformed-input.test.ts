@@ -133,7 +133,7 @@ for (const [store, StoreDialect, messages, [greeting = Buffer.of(), login = Buff
   const sent = fc.tuple(fc.boolean(), fc.oneof({ arbitrary: messages, weight: 9 }, { arbitrary: noise, weight: 1 }));
   holds(`any messages of ${store} are read or refused`, fc.array(sent), (conversation) => {
     const nothing = (): void => undefined;
-    const dialect = new StoreDialect({ toStore: nothing, toClient: nothing } as unknown as Wire);
+    const dialect = new StoreDialect({ toStore: nothing, toClient: nothing, loggedIn: nothing } as unknown as Wire);
     dialect.storeSent(greeting);
     expect([...dialect.clientSent(login)]).toEqual([]);
     expectReadOrRefused(() => {

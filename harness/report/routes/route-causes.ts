@@ -107,7 +107,8 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
   const [place = ""] = theirs.places;
   if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
     return (
-      ours.places.includes(place) || (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
+      theirs.places.some((one) => ours.places.includes(one)) ||
+      (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
     );
   const hasOtherStatement = otherRepair !== undefined && repair?.facts.join() !== otherRepair.facts.join();
   return (

@@ -140,7 +140,7 @@ export class CleanPlays implements PlaySetting {
     const { noise, varying, isLastResort } = this.target;
     const differences = () => differencesBetween(play.end.changes, changes, varying);
     noise.noteTimers(differences());
-    noise.leaveOut(differences(), changes, isLastResort);
+    noise.leaveOut(differences(), changes, isLastResort && options.restarts === true);
     return differences().length === 0;
   }
 

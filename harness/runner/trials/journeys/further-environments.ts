@@ -64,7 +64,6 @@ export class FurtherEnvironments {
   async #help(tools: TrialTools, onReady: () => void): Promise<void> {
     const first = this.#first;
     await using target = await RestorableTarget.open(tools.stage);
-    target.noise = first.target.noise;
     using traces = new TrialTraces(tools.stage);
     await target.listen();
     traces.endIdleTime();

@@ -2,9 +2,8 @@
 
 import { counted } from "../../../core/counted.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
-import { baseNameOf, isPattern } from "../../../model/run/writes.ts";
 import { type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
-import { type Checkpoint, tablesIn } from "../checkpoints/checkpoint.ts";
+import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import { learnRepeat } from "../checkpoints/own-trials.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { RestoredRun } from "../checkpoints/restored-run.ts";
@@ -18,6 +17,7 @@ import { PhaseRunner } from "./phase-runner.ts";
 import { PHASES } from "./phases.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "./record-test.ts";
 import { requestRecordsIn } from "./request-records.ts";
+import { factsOf } from "./route-facts.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 
 /** Limit for the recordings of one run. Each further one must have helped a route. */
@@ -101,6 +101,8 @@ export class JourneyRun {
     this.#pauses = first.#pauses;
     const all = await this.#recordRequests();
     await until(() => first.#isSurveyed || signal.aborted, Infinity);
+    // Only now, so that a slow start of this environment cannot hide a place from the first one.
+    this.target.noise = first.target.noise;
     this.#requestRecords = first.#requestRecords;
     const routes = await this.#routesAmong(all, ({ name, shape }) => {
       const { request, run } = first.routes.get(name) ?? {};
@@ -176,28 +178,9 @@ export class JourneyRun {
     }
   }
 
-  async #routeOf({ request, plays, problem }: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
-    const { route: name, answer, isScheduled, changes } = request;
-    const { dependencies = {} } = this.tools.stage.target.file;
-    const { readTables } = this.target.gate;
-    const faultMay = [...tablesIn(all.at(-1)?.after ?? request.after)].flatMap(([place, { dependency = "" }]) => {
-      const { atMostOnce, preset, ignoresKeys } = dependencies[dependency] ?? {};
-      return atMostOnce === undefined && preset !== "smtp" && !ignoresKeys
-        ? []
-        : [[place, atMostOnce ? "lose" : "repeat"] as const];
-    });
-    const isUnread = (place: string) => readTables.size > 0 && !isPattern(place) && !readTables.has(baseNameOf(place));
-    const facts = {
-      journey: this.name,
-      route: name,
-      ...(answer && { answer }),
-      ...(isScheduled && { isScheduled }),
-      ...(isPage(request) && { isPage: true as const }),
-      ...(problem !== undefined && { notTested: problem }),
-      unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
-      ofEachRequest: this.#requestRecords ?? [],
-      faultMay: Object.fromEntries(faultMay),
-    };
+  async #routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
+    const { request, plays, problem } = writer;
+    const facts = { ...factsOf(writer, all), journey: this.name, ofEachRequest: this.#requestRecords ?? [] };
     const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
     const route = { request, run, all };
     run.later = laterThan(route)
@@ -216,10 +199,6 @@ export class JourneyRun {
       );
     return route;
   }
-}
-
-function isPage({ request, response }: JourneyRequest): boolean {
-  return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
 }
 
 function isOpen({ run: { facts } }: JourneyRoute): boolean {
