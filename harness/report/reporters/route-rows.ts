@@ -63,7 +63,7 @@ export function foldedRoutes(report: Report): ShownRoutes {
 }
 
 export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | "others", readonly string[]> {
-  const all = routes.flatMap(({ notes = [] }) => notes);
+  const all = [...new Set(routes.flatMap(({ notes = [] }) => notes))];
   return {
     serverErrors: all.filter((one) => SERVER_ERROR.test(one)),
     others: all.filter((one) => !SERVER_ERROR.test(one)),

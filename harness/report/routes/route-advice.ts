@@ -29,12 +29,13 @@ type Rule = (seen: Seen) => (Omit<Advice, "code"> & { readonly about: TracedStep
 
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
   repeat: [unrecordedRequest],
-  race: [unlockedRead],
+  race: [racingProviderKeys, unlockedRead],
   order: [earlyEvent, lateEvent],
   fault: [unstableProviderKey, repeatedByErrorPath, keyBeforeWork, severalTransactions],
   "other-request": [partialFingerprint],
 };
 
+const INCREMENT = /\bset (\w+) ?= ?\1 ?[+-]/;
 const QUOTED_CHARACTERS = { wanted: 100, most: 200 };
 
 export function routeAdvice(failed: FailedTrial): Advice | undefined {
@@ -87,7 +88,10 @@ function unlockedRead({ deeds, group, trial }: Seen): ReturnType<Rule> {
         isLasting(one) && one.makers[0] === read.makers[0] && one.step.at > read.step.at && isAt(one, read.step.reads),
     ),
   );
-  const [stale, ...others] = checks.length > 0 ? checks : all;
+  // A read of the user before the transaction cannot spoil an increment. A read inside it that leads to a new state can.
+  const guards = checks.filter(({ read, missed }) => read.step.staysOpen || !INCREMENT.test(missed.step.text));
+  const hasGuard = guards.some(({ read, missed }) => read.step.staysOpen && !INCREMENT.test(missed.step.text));
+  const [stale, ...others] = hasGuard ? guards : checks.length > 0 ? checks : all;
   if (stale === undefined || others.some(({ read }) => read.step.text !== stale.read.step.text)) return undefined;
   const { read, missed } = stale;
   if (!/^(select|with)\b/.test(read.step.text)) return undefined;
@@ -168,6 +172,14 @@ function unstableProviderKey({ deeds, wrong, group }: Seen): ReturnType<Rule> {
     text: `Make it from the key of the request, or from an id that is committed before the call.${key ? "" : " If the provider takes no key, ask it about the first call before you call again."}`,
     facts: [`${place} took effect twice, ${key ? "under two provider keys" : "without a provider key"}.`],
   };
+}
+
+/** The service leaves a duplicate to its provider, and all of its own rows are right. */
+function racingProviderKeys(seen: Seen): ReturnType<Rule> {
+  const { group, wrong } = seen;
+  const isOwn = group.name in group.restored.onceBy && new Set(seen.trial.sent).size === 1 && !seen.trial.end.isInJob;
+  const advice = isOwn && wrong.every(({ change }) => change.kind === "call") ? unstableProviderKey(seen) : undefined;
+  return advice?.about?.type === "call" && advice.about.key ? advice : undefined;
 }
 
 function repeatedByErrorPath({ first, route, violation }: Seen): ReturnType<Rule> {

@@ -153,6 +153,21 @@ test("a race is blamed on a read only if that takes no lock", () => {
   expect(after("select * from orders for update")).not.toHaveProperty("advice");
 });
 
+test("a race is blamed on the read in its transaction, and not on the read of the user before it", () => {
+  const reads = (request: 0 | 1) =>
+    [
+      [request, "select * from users"],
+      [request, "select * from orders", { staysOpen: true }],
+    ] as const;
+  const writes = (request: 0 | 1) =>
+    [
+      [request, "update users set credits = credits + ?"],
+      [request, "update orders set status = ?"],
+    ] as const;
+  const { advice } = failureOf({ ...RACE, statements: [...reads(0), ...reads(1), ...writes(1), ...writes(0)] }) ?? {};
+  expect(advice?.facts).toEqual([expect.stringMatching(/^`select \* from orders` takes no lock/)]);
+});
+
 test("many routes that no journey reaches are one line in the short views", () => {
   const reportWith = (length: number) =>
     reportOfRoutes([{ ...PAY, unreached: Array.from({ length }, (_, index) => `POST /r${index}`) }]);

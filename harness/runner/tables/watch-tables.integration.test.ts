@@ -71,7 +71,8 @@ test("a second order and a balance that changes twice are found without a query"
   const { report } = await runAt(["ignores-keys", "credits-retries"], "retry-after-answer", { tables });
   expect(failuresIn(report)).toEqual(expect.arrayContaining(["at-most-one-effect", "totals-count-once"]));
   expect(JSON.stringify(report.invariants)).toContain("the change to accounts.balance");
-  expect(report.reconciliation.counts["exactly-once"]).toBe(0);
+  // One request of each operation gets no retry.
+  expect(report.reconciliation.counts).toMatchObject({ "exactly-once": 2, duplicated: 4 });
   expect(report.weakEvidence).toBeUndefined();
 });
 

@@ -78,7 +78,10 @@ export function routeNotes(group: RestoredGroup): readonly string[] {
     return [
       ...differences.map(({ difference, because }) => ({
         topic: `${difference.change.place} ${because}`,
-        text: `after ${words}, ${differenceInWords(difference)}: ${because}`,
+        // With the same words for each route, a report has it once.
+        text: group.restored.ofEachRequest?.includes(siteOfDifference(difference))
+          ? `even a refused request writes ${siteOfDifference(difference)}, so a difference there fails nothing`
+          : `after ${words}, ${differenceInWords(difference)}: ${because}`,
       })),
       ...(response ? [{ topic: response.kind, text: `after ${words}, ${response.found}` }] : []),
     ];

@@ -40,6 +40,12 @@ test("five defects fail, each in the trial that is made for it", async () => {
   const journeys = { smoke: { ...file.journeys.smoke, environments: 2 } };
   const { code, output, report, read } = await run({ ...file, journeys, name: "broken-wallet" });
   expect(await read("history.ndjson"), "a second environment takes some trials").toContain("in the recording of");
+  const events = (await read("history.ndjson"))
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+  const steps = events.flatMap((one) => one.group?.trials ?? []).flatMap((one) => one.trace?.steps ?? []);
+  expect(steps.filter((one) => one.isBackground && one.writes.includes("wallets"))).toEqual([]);
   expect(code, output).toBe(1);
   const messages = (await report()).invariants.flatMap(({ violations }) => violations.map(({ message }) => message));
   for (const cause of [
