@@ -63,10 +63,10 @@ export function foldedRoutes(report: Report): ShownRoutes {
 }
 
 export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | "others", readonly string[]> {
-  const all = [...new Set(routes.flatMap(({ notes = [] }) => notes))];
+  const all = routes.flatMap(({ notes = [] }) => notes);
   return {
     serverErrors: all.filter((one) => SERVER_ERROR.test(one)),
-    others: all.filter((one) => !SERVER_ERROR.test(one)),
+    others: [...new Set(all)].filter((one) => !SERVER_ERROR.test(one)),
   };
 }
 
