@@ -23,12 +23,12 @@ async function run(name: string, command: string, ...more: string[]) {
     effects: undefined,
   });
   const reports = join(target, "reports");
-  const ran = await idemproof(["run", target, "--quick", "--no-minimise", "--report-dir", reports, ...more]);
+  const ran = await idemproof(["run", target, "--no-minimise", "--report-dir", reports, ...more]);
   return { ...ran, read: (file: string) => readFile(join(reports, file), "utf8") };
 }
 
 test.concurrent("a correct command passes its interleavings and its kills, and no replica is killed", async () => {
-  const { code, stdout, read } = await run("locked", `${PROGRAM} locked`);
+  const { code, stdout, read } = await run("locked", `${PROGRAM} locked`, "--quick");
   expect(code, stdout).toBe(0);
   const report: Report = JSON.parse(await read("report.json"));
   expect(report.orders?.[0]?.played).toBeGreaterThan(2);
@@ -38,6 +38,7 @@ test.concurrent("a correct command passes its interleavings and its kills, and n
 }, 180_000);
 
 test.concurrent("a command that pays twice fails, and the report says how each of its runs ended", async () => {
+  // On busy cores, --quick would end the failed group before its faults.
   const { code, stdout, read } = await run("unguarded", `${PROGRAM} unguarded`);
   expect(code, stdout).toBe(1);
   const report: Report = JSON.parse(await read("report.json"));
@@ -57,7 +58,7 @@ test.concurrent("a command that pays twice fails, and the report says how each o
 }, 180_000);
 
 test.concurrent("--bail ends a group at its first second effect, keeps its trials, and gives no tick", async () => {
-  const { code, stdout, stderr, read } = await run("bailed", `${PROGRAM} unguarded`, "--bail");
+  const { code, stdout, stderr, read } = await run("bailed", `${PROGRAM} unguarded`, "--quick", "--bail");
   expect(code, stdout).toBe(1);
   expect(stderr).toContain("failed: scenario scheduled-run violated each-item-once");
   expect(stdout).toMatch(/only the first \d+ trials of payout were judged/);
@@ -66,7 +67,7 @@ test.concurrent("--bail ends a group at its first second effect, keeps its trial
 }, 180_000);
 
 test.concurrent("a command that always fails ends the run with the end of its output", async () => {
-  const { code, stdout, stderr } = await run("missing", "no-such-program");
+  const { code, stdout, stderr } = await run("missing", "no-such-program", "--quick");
   expect(code).not.toBe(0);
   expect(stdout + stderr).toMatch(
     /operations.payout.command \(no-such-program\) failed without any fault \(exit 127\).*no-such-program: .*not found/s,
