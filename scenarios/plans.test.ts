@@ -31,7 +31,7 @@ test.each(scenarios)("the plans of $id are those on record", async (scenario) =>
   await expect(sections.join("\n")).toMatchFileSnapshot(join(PLANS, `${scenario.id}.txt`));
 });
 
-test.each(scenarios)("the plan of $id has no mistakes, whatever the target lacks", (scenario) => {
+test.each(scenarios)("the plan of $id has no mistakes, whatever the service lacks", (scenario) => {
   for (const [name, facts] of Object.entries({ ...targets, ...poorerTargets })) {
     const plan = planIfPossible(scenario, contextFor(facts, scenario));
     expect(Array.isArray(plan) ? mistakesIn(plan, facts) : [], name).toEqual([]);

@@ -16,7 +16,7 @@ const KILL: Need = {
   text: "`start`, and for a refund after the response `work.comesBackMs`",
   unmet(context) {
     if (!context.canKill)
-      return { skip: "Idemproof did not start the target, so it cannot kill it (start)", kind: "not-started" };
+      return { skip: "Idemproof did not start the service, so it cannot kill it (start)", kind: "not-started" };
     if (killsOf(context).some((kill) => isDecidable(context, kill))) return null;
     if (killsOf(context).length === 0) return { skip: "no sample made a refund", kind: "no-such-step" };
     return killsOf(context).some(({ point }) => !point.isAwaited)

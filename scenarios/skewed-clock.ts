@@ -34,7 +34,7 @@ const scenario: Scenario = {
     need(
       "libfaketime",
       ({ canSkewClock }) => canSkewClock,
-      "Idemproof found no libfaketime that the target can load. It gives a process a wrong clock (Debian and Ubuntu: apt-get install faketime)",
+      "Idemproof found no libfaketime that the service can load. It gives a process a wrong clock (Debian and Ubuntu: apt-get install faketime)",
       "no-faketime",
     ),
     TWO_REPLICAS,

@@ -15,7 +15,7 @@ const scenario: Scenario = {
     need(
       "`${redis}`",
       ({ canEvict }) => canEvict,
-      "the target uses no ${redis} that Idemproof started and may configure, so no keys can be evicted",
+      "the service uses no ${redis} that Idemproof started and may configure, so no keys can be evicted",
       "no-redis",
     ),
     needsEffectsElsewhere,

@@ -14,7 +14,7 @@ const scenario: Scenario = {
     need(
       "`${redis}`",
       ({ canEvict }) => canEvict,
-      "the target uses no ${redis} that Idemproof started and may configure, so no failover is possible",
+      "the service uses no ${redis} that Idemproof started and may configure, so no failover is possible",
       "no-redis",
     ),
     need(

@@ -14,7 +14,7 @@ const scenario: Scenario = {
     need(
       "`${redis}` or `${mysql}`",
       ({ canRestartStore }) => canRestartStore,
-      "the target uses no ${redis} or ${mysql} that Idemproof started, so none can be restarted",
+      "the service uses no ${redis} or ${mysql} that Idemproof started, so none can be restarted",
       "no-store",
     ),
     needsEffectsElsewhere,

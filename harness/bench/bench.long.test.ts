@@ -79,7 +79,7 @@ test("every class is measured, every request is judged, and the report matches i
   expect(benchSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
 });
 
-test("a bench fails if one operation in twenty is lost, however fast the target was", async () => {
+test("a bench fails if one operation in twenty is lost, however fast the service was", async () => {
   const report = await benchWith({ losesEvery: 20 });
   expect(report.result).toBe("fail");
   expect(report.reasons.join()).toContain("tested violates acknowledged-effect-exists");
@@ -147,10 +147,10 @@ test("a bench whose generator was late is inconclusive, and says so", async () =
   expect(report.reasons[0]).toMatch(/^the generator was late: .* lower --rate$/);
 });
 
-test("a bench at a rate that the target cannot keep up with is inconclusive", async () => {
+test("a bench at a rate that the service cannot keep up with is inconclusive", async () => {
   const report = await benchWith({ oneByOneMs: 20 }, { rate: 200, durationMs: 2_000 });
   expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toContain("the target did not keep up with 200 requests a second");
+  expect(report.reasons.join()).toContain("the service did not keep up with 200 requests a second");
 });
 
 test("a target that pauses right before the end still kept up with the rate", async () => {
@@ -177,14 +177,14 @@ test("a bench whose target ends during the load is inconclusive, and keeps what 
   const directory = await writeTargetFolder(join(folder, "ends"), { start: { command: misbehaving("exits", 100) } });
   const report = await benchOf([await readTarget(directory)], { durationMs: 6_000, rate: 50 });
   expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toContain("the target was lost in mid-run: replica 0 ended");
+  expect(report.reasons.join()).toContain("the service was lost in mid-run: replica 0 ended");
   expect(classIn(report, "first-use").samples).toBeGreaterThan(5);
 });
 
 test("a bench whose target ends after its last answer is inconclusive, too", async () => {
   const directory = await writeTargetFolder(join(folder, "leaves"), { start: { command: misbehaving("leaves", 20) } });
   const report = await benchOf([await readTarget(directory)]);
-  expect(report.reasons.join()).toContain("the target was lost in mid-run: replica 0 ended");
+  expect(report.reasons.join()).toContain("the service was lost in mid-run: replica 0 ended");
   expect(benchTerminal(report, false)).toContain("note: tested was sent no duplicate while its key was in flight");
 });
 

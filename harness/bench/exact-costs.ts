@@ -35,7 +35,7 @@ export async function exactCostsOf(
   const metered = measured.find(({ store }) => store.costMeter);
   await using commands = (await counting?.store.commandCounter?.(counting.url)) ?? null;
   const opened = (await metered?.store.costMeter?.(metered.url, counted?.roundTrips)) ?? {
-    reason: "exact costs were not measured: the target does not use the database that Idemproof starts (${postgres})",
+    reason: "exact costs were not measured: the service does not use the database that Idemproof starts (${postgres})",
   };
   await using database = "meter" in opened ? opened.meter : null;
   const notes = "reason" in opened ? [opened.reason] : [];

@@ -90,7 +90,7 @@ describe("the bytes of a record", () => {
     report = await benchOf([plain, padded], join(folder, "sizes"));
   });
 
-  test("grow by what the target stores beside the answer, in the row only", () => {
+  test("grow by what the service stores beside the answer, in the row only", () => {
     const [plain, padded] = [sizesIn(report, 0).small, sizesIn(report, 1).small];
     expect(padded.row - plain.row).toBeGreaterThan(790);
     expect(padded.row - plain.row).toBeLessThan(820);

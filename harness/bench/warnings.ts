@@ -28,7 +28,7 @@ export function generatorWarnings(generated: Generated | null, { load, lateMicro
       `the generator was late: ${lateText(lateness.p99, lateMicrosMax)}; this machine does not reach ${load.rate} requests a second, or it is busy with other work: lower --rate`,
     );
   }
-  const notKeptUp = `the target did not keep up with ${load.rate} requests a second`;
+  const notKeptUp = `the service did not keep up with ${load.rate} requests a second`;
   if (isOverrun) {
     warnings.push(`${notKeptUp}: with ${mostInFlight} in flight, ${notStarted} were not started: lower --rate`);
   } else if (notStarted === 0 && inFlightAtEnd > Math.max(inFlightHalfway * GROWTH_MAX, inFlightOfSlowMoments(load))) {
@@ -64,7 +64,7 @@ function classWarnings(report: ClassReport): string[] {
   const { class: name, left, samples, strayed, unmeasured, impossible, shed = 0, timedOut = 0 } = report;
   if (samples + strayed === 0 && impossible > 0) {
     return [
-      `no ${name} request was sent, because there was no used key that the target still remembers: raise --rate, or start the target with a longer retention`,
+      `no ${name} request was sent, because there was no used key that the service still remembers: raise --rate, or start the service with a longer retention`,
     ];
   }
   if (shed > 0 && shed === samples) {

@@ -103,7 +103,7 @@ test.each<[string, (exchange: Exchange) => unknown]>([
     },
   ],
   [
-    "while the target works",
+    "while the service works",
     (exchange) => {
       exchange.release();
       setTimeout(exchange.abort, 50);
@@ -131,7 +131,7 @@ test("the client hangs up before there is a connection", async () => {
   await untilNothingIsOpen(server);
 });
 
-test("the target hangs up before the release", async () => {
+test("the service hangs up before the release", async () => {
   await using server = await RawServer.start(({ socket }) => socket.resetAndDestroy());
   const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   expect(await exchange.outcome).toEqual(indeterminate("reset"));
@@ -148,7 +148,7 @@ test("an IPv6 loopback target", { tags: "ipv6" }, async () => {
   expect(server.received).toContain(`\r\nHost: [::1]:${server.port}\r\n`);
 });
 
-test("the path of the target's URL comes before the path of the request", async () => {
+test("the path of the service's URL comes before the path of the request", async () => {
   await using server = await listening(createHttp((request, response) => response.end(request.url)));
   expect(await fired(new URL("/base/", server.url), LONG_MS)).toMatchObject({ body: { text: "/base/orders" } });
 });

@@ -168,7 +168,7 @@ test.each(["before the release", "after the release"])("the client hangs up %s",
   expect(await exchange.outcome).toEqual(indeterminate("aborted"));
   exchange.release();
   exchange.abort();
-  await until("the target hears that the stream was cancelled", () => code === 8);
+  await until("the service hears that the stream was cancelled", () => code === 8);
 });
 
 test.each<[string, HttpRequest]>([
@@ -178,7 +178,7 @@ test.each<[string, HttpRequest]>([
   ["DELETE without a body", { ...REQUEST, method: "DELETE", body: "" }],
   ["GET", { ...REQUEST, method: "GET", body: "" }],
   ["DELETE with a body", { ...REQUEST, method: "DELETE" }],
-])("%s has reached the target before the release, except its last byte", async (_, request) => {
+])("%s has reached the service before the release, except its last byte", async (_, request) => {
   let begun = 0;
   let body = "";
   let isWhole = false;
@@ -216,7 +216,7 @@ test("the requests of a burst end in one segment", async () => {
   }
 });
 
-test("a burst beyond the target's limit for one connection uses more connections, and all of it is in flight", async () => {
+test("a burst beyond the service's limit for one connection uses more connections, and all of it is in flight", async () => {
   const held: ServerHttp2Stream[] = [];
   const sessions = new Set<unknown>();
   const server = createServer({ settings: { maxConcurrentStreams: 10 } });

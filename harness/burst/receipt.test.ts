@@ -119,7 +119,7 @@ test("a raced key without arrival times stays in the receipt", () => {
   expect(receipt(flights, NAMES)).toMatchObject({ measuredBy: "client", inFlight: 1 });
 });
 
-test("requests that queue at the target do not overlap, although their clients wait together", () => {
+test("requests that queue at the service do not overlap, although their clients wait together", () => {
   // Released together, taken up one by one: the target's clock is 1000 ahead.
   const flights = [timed(0, 20, "1000", ""), timed(0, 40, "1020", ""), timed(0, 60, "1040", "")];
   expect(receipt(flights, ARRIVED_ONLY)).toMatchObject({ measuredBy: "target", inFlight: 1 });

@@ -38,7 +38,7 @@ async function runOf(target: DescribedTarget, given: string): Promise<Report | n
   const path = existsSync(join(given, "report.json")) ? join(given, "report.json") : given;
   const without = (why: string): null => {
     console.error(
-      `idemproof: no statement is marked as verified: ${why}. Run the target first, or name its report with --report`,
+      `idemproof: no statement is marked as verified: ${why}. Run the service first, or name its report with --report`,
     );
     return null;
   };

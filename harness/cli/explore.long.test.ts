@@ -48,7 +48,7 @@ test("explore passes a correct service, and says what is left when its time is o
   );
 }, 60_000);
 
-test("a target that Idemproof did not start has no interleaving to run, which says why", async () => {
+test("a service that Idemproof did not start has no interleaving to run, which says why", async () => {
   const args = ["explore", "targets/reference/compose.yaml", "--report-dir", join(directory, "urls")];
   const { code, stdout, stderr } = await idemproof(args);
   expect({ code, stdout }).toEqual({ code: 3, stdout: "" });

@@ -16,7 +16,7 @@ import { progressOn } from "../terminal/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
 const OTHER_STATEMENTS =
-  "the target now sends other statements than in the report; `explore` runs all their interleavings";
+  "the service now sends other statements than in the report; `explore` runs all their interleavings";
 
 export interface Repeating extends EnvironmentChoices {
   readonly times: number;

@@ -134,7 +134,7 @@ describe("is a usage error in plain words:", () => {
     [
       "a target file that has changed",
       () => reportFrom("changed", "targets/zoo/no-fingerprint"),
-      "no-fingerprint has changed since the run, so the same seed would send other requests. Restore it, or run the scenario against the target as it is now:\n  node dist/harness/cli/main.js run targets/zoo/check-then-act",
+      "no-fingerprint has changed since the run, so the same seed would send other requests. Restore it, or run the scenario against the service as it is now:\n  node dist/harness/cli/main.js run targets/zoo/check-then-act",
     ],
   ])("%s", async (_, file, words) => {
     const { code, stderr } = await replay([await file(), ID]);

@@ -40,7 +40,7 @@ export function replayCommand(): Command {
     .option("--json", "print JSON")
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for a run with --url: its headers again, 'name: value' (repeatable)", collect)
-    .option("--url <url>", "for a run with --url: where the target is now (repeatable)", several)
+    .option("--url <url>", "for a run with --url: where the service is now (repeatable)", several)
     .option("--body <text>", "for a run with --url: its body again, if it contained a secret")
     .action(async (path: string, id: string, options: Given) => {
       process.exitCode = await replayViolation(path, id, options);

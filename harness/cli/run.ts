@@ -80,7 +80,7 @@ export function runCommand(): Command {
     )
     .option(
       "--contract <id>",
-      "with --url: the contract that the target must keep; neutral checks only for harm (default: strict)",
+      "with --url: the contract that the service must keep; neutral checks only for harm (default: strict)",
     )
     .action(runAndPrint);
 }

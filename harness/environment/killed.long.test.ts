@@ -168,7 +168,7 @@ describe.concurrent("a harness that is interrupted", () => {
   test.each<[string, string, object]>([
     ["initdb runs", "starting PostgreSQL", {}],
     ["prepare hangs", "running start.prepare", { prepare: "sleep 1000" }],
-    ["the target is not ready", "starting the replicas", { command: misbehaving("silent", "start"), readyMs: 60_000 }],
+    ["the service is not ready", "starting the replicas", { command: misbehaving("silent", "start"), readyMs: 60_000 }],
     ["the plain request has no answer", HISTORY_IS_OPEN, { command: misbehaving("silent") }],
   ])("while %s", async (name, words, parts) => {
     const target =
@@ -185,7 +185,7 @@ describe.concurrent("a harness that is interrupted", () => {
   });
 });
 
-describe.concurrent("a lab that loses a server does not accuse the target", () => {
+describe.concurrent("a lab that loses a server does not accuse the service", () => {
   test("PostgreSQL killed for good", async () => {
     const run = await start(REFERENCE, ...QUICK);
     await run.until('"type":"released"');

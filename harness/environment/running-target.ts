@@ -61,7 +61,7 @@ export interface RunningTarget {
   /** Connects to the environment's databases, to ask which session blocks which. */
   readonly lockWaits: (signal: AbortSignal) => Promise<LockWaits>;
   readonly processor: Processor | null;
-  /** The stand-ins. Left out if the target file names no dependencies. */
+  /** The mocks. Left out if the target file names no dependencies. */
   readonly dependencies?: Dependencies;
   /** Null: the target has no failpoints. */
   readonly failpoints: Failpoints | null;

@@ -14,7 +14,7 @@ export interface ServerOptions extends Partial<Backends> {
   readonly isBench?: boolean;
   /** The server has a change stream, which shows the rows that a request wrote. */
   readonly showsChanges?: boolean;
-  /** For `load`: the stand-ins of dependencies get a thread of their own, so that they do not delay the generator. */
+  /** For `load`: the mocks of dependencies get a thread of their own, so that they do not delay the generator. */
   readonly isLoad?: boolean;
   /** A replica is ready when it gives any response, because no path that shows it is known yet. */
   readonly takesAnyResponse?: boolean;

@@ -7,7 +7,7 @@ export const killCommand: Fault<StepOf<"kill-command">> = {
   id: "kill-command",
 
   async inject(_step, { controls: { killCommand: kill }, replica }) {
-    if (kill === undefined) throw new Failure("usage", "only a target that Idemproof starts can have a command");
+    if (kill === undefined) throw new Failure("usage", "only a service that Idemproof starts can have a command");
     const hasFired = await kill(replica);
     return { heal: async () => ({ hasFired }) };
   },

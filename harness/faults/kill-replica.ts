@@ -8,7 +8,7 @@ export const killReplica: Fault<StepOf<"kill-replica">> = {
 
   async inject(_step, { controls: { kill, restart }, replica }) {
     if (kill === undefined || restart === undefined) {
-      throw new Failure("usage", "only a target that Idemproof starts can be killed");
+      throw new Failure("usage", "only a service that Idemproof starts can be killed");
     }
     await kill(replica);
     return { heal: healedBy(() => restart(replica)) };

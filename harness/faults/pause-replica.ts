@@ -10,7 +10,7 @@ export const pauseReplica: Fault<StepOf<"pause-replica">> = {
 
   async inject(_step, { controls: { pause, resume }, replica }) {
     if (pause === undefined || resume === undefined) {
-      throw new Failure("usage", "only a target that Idemproof starts can be paused");
+      throw new Failure("usage", "only a service that Idemproof starts can be paused");
     }
     await pause(replica);
     return { heal: healedBy(() => resume(replica)) };

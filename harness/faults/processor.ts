@@ -8,7 +8,7 @@ export const processor: Fault<StepOf<"processor">> = {
 
   async inject({ operation, behaviours, call, nth }, { controls: { instruct }, referenceOf }) {
     if (instruct === undefined) {
-      throw new Failure("usage", "the target does not use Idemproof's test processor (${processor})");
+      throw new Failure("usage", "the service does not use Idemproof's test processor (${processor})");
     }
     return { heal: await instruct(referenceOf(operation), behaviours, call, nth) };
   },

@@ -10,7 +10,7 @@ export interface Restarting {
 
 export function restarting({ stop, restart }: Controls): Restarting {
   if (stop === undefined || restart === undefined) {
-    throw new Failure("usage", "only a target that Idemproof starts can be restarted");
+    throw new Failure("usage", "only a service that Idemproof starts can be restarted");
   }
   return {
     stop,

@@ -8,9 +8,9 @@ import { type Fault, healedBy } from "../model/run/injection.ts";
 import { restarting } from "./restarting.ts";
 
 const NOT_MOVED =
-  "libfaketime does not move the clock of this target: it does not get the time from the C library (Go programs do not)";
+  "libfaketime does not move the clock of this service: it does not get the time from the C library (Go programs do not)";
 const NOT_SEEN =
-  "the target's responses have no Date header, so Idemproof cannot see whether libfaketime moves its clock";
+  "the service's responses have no Date header, so Idemproof cannot see whether libfaketime moves its clock";
 
 export const skewedClock: Fault<StepOf<"skewed-clock">> = {
   id: "skewed-clock",

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { workflowText } from "./repository.ts";
 
-test("the workflow installs what the target needs and a runner lacks, and uses no cache of a package manager", () => {
+test("the workflow installs what the service needs and a runner lacks, and uses no cache of a package manager", () => {
   const target = 'start:\n  install: uv sync # or poetry install\n  env: { BROKER: "${amqp}" }';
   const { steps } = parse(workflowText("", "target.yaml", target)).jobs.idemproof;
   expect(steps[1].with).toMatchObject({ "package-manager-cache": false });

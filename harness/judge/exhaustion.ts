@@ -67,5 +67,5 @@ export function exhaustionReasons(history: History, exhaustion: Exhaustion): rea
 }
 
 function reasonOf(refusal: RecordedResponse): string {
-  return `the target refuses new valid requests too (${signatureOf(refusal)}). If a quota, a stock, or a balance is used up, start the target with a larger one`;
+  return `the service refuses new valid requests too (${signatureOf(refusal)}). If a quota, a stock, or a balance is used up, start the service with a larger one`;
 }

@@ -17,7 +17,7 @@ const verdicts = {
   fail: { result: "fail", checked: 2, violations: [violated] },
   inconclusive: { result: "inconclusive", reason: "nobody knows" },
   skip: { result: "skip", reason: "nothing to look at", excused: false },
-  excused: { result: "skip", reason: "the target has no books", excused: true },
+  excused: { result: "skip", reason: "the service has no books", excused: true },
 } as const satisfies Record<string, Verdict>;
 
 /** An invariant that gives one verdict on every history. */
@@ -121,7 +121,7 @@ describe("a scenario must have looked at what it exercises", () => {
     const judgement = judgeSketch([fixed(verdicts.excused), other], exercising());
     expect(judgement.result).toBe("pass");
     // The scenario did not see what its title says.
-    expect(judgement.scenarios[0]?.excuse).toBe("the target has no books");
+    expect(judgement.scenarios[0]?.excuse).toBe("the service has no books");
   });
 
   test("a skip of another invariant says nothing", () => {
@@ -269,14 +269,14 @@ describe("an incomplete run is not a pass", () => {
 
   test.each([
     ["interrupted", null, "the run was interrupted"],
-    ["target-lost", "replica 1 ended", "the target was lost in mid-run: replica 1 ended"],
+    ["target-lost", "replica 1 ended", "the service was lost in mid-run: replica 1 ended"],
     ["failed", "no space left", "the run failed: no space left"],
   ] as const)("an ending that is %s", (ending, message, reason) => {
     const events = [...whole().slice(0, -1), { type: "ended", at: 9, ending, message } as const];
     expect(judge(historyOf(events), passing)).toMatchObject({ result: "inconclusive", reasons: [reason] });
   });
 
-  test("a violation is inconclusive if the environment failed, and counts if the target did", () => {
+  test("a violation is inconclusive if the environment failed, and counts if the service did", () => {
     const ending = (how: "failed" | "target-lost") =>
       [...whole().slice(0, -1), { type: "ended", at: 9, ending: how, message: "PostgreSQL ended" } as const] as const;
     expect(judge(historyOf(ending("failed")), [fixed(verdicts.fail)]).result).toBe("inconclusive");

@@ -277,7 +277,7 @@ function forestalledNotes({ scenario, forestalledFaults }: History): readonly st
   // A job that goes another way leaves nothing to do. If most do, the scenario is inconclusive.
   const [first, ...others] = forestalledFaults.filter(({ fault }) => !isWorkFault(fault));
   if (first === undefined) return [];
-  const why = "the target's own background recovery finished the operation first";
+  const why = "the service's own background recovery finished the operation first";
   return [
     `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first.words}`,
   ];

@@ -20,7 +20,7 @@ export function impossibility(history: History): string | null {
   if (absent !== undefined && others.length + 1 > fired) return absentFaultNotes(history).join();
   const isRefusedValue = (one: Recorded): boolean => isVariation(one.attempt) && !isSuccess(history, one);
   if (attempts.length === 0 || !attempts.every((one) => hasResponse(one) && isRefusedValue(one))) return null;
-  return `the target accepted none of the unusual requests of this scenario (${outcomesOf(attempts)})`;
+  return `the service accepted none of the unusual requests of this scenario (${outcomesOf(attempts)})`;
 }
 
 export function absentFaultNotes({ absentFaults = [] }: History): readonly string[] {

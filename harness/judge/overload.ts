@@ -82,8 +82,8 @@ export function withoutLateExecutions(history: History, verdict: Verdict): Verdi
   if (certain.length > 0) return verdictOf(verdict.checked, certain, "");
   const advice =
     history.scenario.id === LOAD_SCENARIO
-      ? "Start the target with a longer retention (`load.env`), and name it in `load.retentionMs`"
-      : "Lower --rate, or start the target with a longer retention";
+      ? "Start the service with a longer retention (`load.env`), and name it in `load.retentionMs`"
+      : "Lower --rate, or start the service with a longer retention";
   return {
     result: "inconclusive",
     reason: `${verdict.violations[0].message}. A request may have waited in the service for longer than the retention of ${retentionMs} ms, and then a second effect is right. ${advice}`,

@@ -27,7 +27,7 @@ export function repeatFor(
 /** The sentences for the report. */
 export function reasonTexts(history: History, reasons: readonly Reason[]): readonly string[] {
   const { repeats = [] } = history.scenario;
-  const advice = "Look for the cause in the target's log, or leave the scenario out with --except";
+  const advice = "Look for the cause in the service's log, or leave the scenario out with --except";
   return reasons.map(({ text, remedy }, index) =>
     index === 0 && remedy !== undefined && repeats.length > 0
       ? `${text}. ${counted(repeats.length, "repeat")} did not help. ${advice}`

@@ -63,7 +63,7 @@ function endingReason({ ending, endingMessage }: RunHistory): string {
     case "interrupted":
       return `the run was interrupted${detail}`;
     case "target-lost":
-      return `the target was lost in mid-run${detail}`;
+      return `the service was lost in mid-run${detail}`;
     case "failed":
       return `the run failed${detail}`;
     default:

@@ -110,7 +110,7 @@ function endingReasons({ ending, endingMessage }: MeasuredLoad): readonly string
   if (ending === "done") return [];
   const what = {
     interrupted: LOAD_INTERRUPTED,
-    "target-lost": "the target was lost",
+    "target-lost": "the service was lost",
     failed: "the load ended early",
   };
   return [endingMessage === null ? what[ending] : `${what[ending]}: ${endingMessage}`];

@@ -37,7 +37,7 @@ export function faultNotes(load: PacedLoad): readonly string[] {
     hits.failure !== null && `the database could not be made to refuse writes: ${hits.failure}`,
     untried.length > 0 &&
       `the load had no time for the fault${untried.length === 1 ? "" : "s"} ${untried.join(", ")}. All need about ${Math.ceil(neededMsOf(load) / 1000)} s, and more if the service recovers slowly. --fault chooses among them`,
-    impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
+    impossible.length > 0 && `this service does not allow the faults ${impossible.join(", ")}`,
     notAtJobs.length > 0 &&
       `its jobs did not get the faults ${notAtJobs.join(", ")}, because the samples showed no such step: \`idemproof run\` also sees statements`,
     databases.length > 0 &&

@@ -20,7 +20,7 @@ export function checkAccepted({ target, operations }: OperationMix, { accepted, 
       fail(`the member ${name} got ${got} for each clean object, expected a success`);
     if (isEvent(name) && ![...accepted].some(isEvent))
       fail(
-        `the target accepted none of Stripe's events: ${name} got ${got}. Check \`route\` and \`secret\` in \`webhook\`. If it refuses types that it does not handle, list the others in \`webhook.events\``,
+        `the service accepted none of Stripe's events: ${name} got ${got}. Check \`route\` and \`secret\` in \`webhook\`. If it refuses types that it does not handle, list the others in \`webhook.events\``,
       );
   }
 }
@@ -28,7 +28,7 @@ export function checkAccepted({ target, operations }: OperationMix, { accepted, 
 /** A real sender would go on for days, so a missing write may still come. Null: all were acknowledged. */
 export function unacknowledgedGap({ counts, lastRefusal }: FollowUpSender): string | null {
   if (lastRefusal === null) return null;
-  return `the target never acknowledged ${counted(counts.unacknowledged, "event")} of operations that it had accepted: the last ${lastRefusal}`;
+  return `the service never acknowledged ${counted(counts.unacknowledged, "event")} of operations that it had accepted: the last ${lastRefusal}`;
 }
 
 export async function followUpNotes({ measured, stage, followUps }: RunningLoad): Promise<readonly string[]> {

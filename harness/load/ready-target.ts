@@ -130,7 +130,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
       signal: starting.signal,
       timeoutMs: Math.max(PLAIN_TIMEOUT_MS, plan.timeoutMs),
     });
-    progress.step("checking that the target works");
+    progress.step("checking that the service works");
     const followUps = new FollowUpSender(stage.sessions);
     if (given.operations.some((one) => hasFollowUps(given, one)))
       stage.sessions.follower = new SampleFollower(stage, given, followUps);
@@ -241,5 +241,5 @@ export function possibleFaults(
     : typeof client === "object" && missing.some(usesToxiproxy)
       ? `Toxiproxy is not available (${"lacking" in client ? client.lacking : client.skip})`
       : "Idemproof can kill or pause only what it starts (`start`), and Toxiproxy needs an http:// URL";
-  throw new Failure("usage", `this target does not allow the faults ${missing.join(", ")}: ${why}`);
+  throw new Failure("usage", `this service does not allow the faults ${missing.join(", ")}: ${why}`);
 }

@@ -1,4 +1,4 @@
-/** Cells of the fault grid for calls to dependencies. The stand-in injects these faults, so they need no Toxiproxy. */
+/** Cells of the fault grid for calls to dependencies. The mock injects these faults, so they need no Toxiproxy. */
 import type { ProcessorBehaviour } from "../model/run/fault.ts";
 import type { PlanContext } from "../model/run/scenario.ts";
 import type { Cell } from "./fault-cells.ts";

@@ -79,7 +79,7 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   const others = isCoreOnly ? [] : places.flatMap((place) => injectsAt(place, cells, context));
   const injections = [...new Map([...others, ...core].map((one) => [one.attempt.operation, one])).values()];
   const [first] = injections;
-  if (first === undefined) return { skip: "none of the faults applies to this target" };
+  if (first === undefined) return { skip: "none of the faults applies to this service" };
   // Runs in groups, so that each key gets its final response within its retention. Operations that need steps before
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;

@@ -9,14 +9,14 @@ import { refusedByProxy } from "./refused-in-turn.ts";
 export const PAUSE = need(
   "`start`",
   ({ canPause }) => canPause,
-  "only a target that Idemproof starts can be paused (start)",
+  "only a service that Idemproof starts can be paused (start)",
   "not-started",
 );
 
 export const RESTART = need(
   "`start`",
   ({ canKill }) => canKill,
-  "only a target that Idemproof starts can be killed and restarted (start)",
+  "only a service that Idemproof starts can be killed and restarted (start)",
   "not-started",
 );
 
@@ -45,7 +45,7 @@ export const TWO_CALLERS = need(
 export const POSTGRES = need(
   "`${postgres}`",
   ({ hasDatabase }) => hasDatabase,
-  "the target does not use Idemproof's database (${postgres})",
+  "the service does not use Idemproof's database (${postgres})",
   "no-postgres",
 );
 
@@ -55,7 +55,7 @@ const DATABASE = need(
     context.hasDatabase ||
     !!context.hasSqlite ||
     context.endpoints.some((one) => refusedByProxy(context, one).length > 0),
-  "the target does not use Idemproof's database (${postgres}), or a SQLite file in ${scratch}",
+  "the service does not use Idemproof's database (${postgres}), or a SQLite file in ${scratch}",
   "no-postgres",
 );
 
@@ -75,7 +75,7 @@ export const PROCESSOR = both(
   need(
     "`${processor}`",
     ({ hasProcessor }) => hasProcessor,
-    "the target does not use Idemproof's test processor (${processor})",
+    "the service does not use Idemproof's test processor (${processor})",
     "no-calls",
   ),
 );
@@ -131,7 +131,7 @@ export const INVALID = endpointNeed(
 export const DELIVERIES = endpointNeed(
   "`deliveries`",
   ({ delivery }) => delivery !== null,
-  "the target file names no messages that the target receives (deliveries)",
+  "the target file names no messages that the service receives (deliveries)",
   "no-deliveries",
 );
 
@@ -140,7 +140,7 @@ export const SHORT_LEASE: Need = {
   unmet: ({ contract }) =>
     hasLongLease(contract)
       ? {
-          skip: `a run does not wait for a lease of ${contract.leaseMs} ms; start the target with ${LEASE_MS_MAX} ms or less and set contract.leaseMs`,
+          skip: `a run does not wait for a lease of ${contract.leaseMs} ms; start the service with ${LEASE_MS_MAX} ms or less and set contract.leaseMs`,
         }
       : null,
 };
@@ -149,7 +149,7 @@ export function retentionUpTo(limitMs: number): Need {
   return need(
     `\`contract.retentionMs\` of at most ${limitMs}`,
     ({ contract: { retentionMs } }) => retentionMs !== "undocumented" && retentionMs <= limitMs,
-    `a run waits only for a short retention; start the target with ${limitMs} ms or less and set contract.retentionMs`,
+    `a run waits only for a short retention; start the service with ${limitMs} ms or less and set contract.retentionMs`,
     "long-retention",
   );
 }
@@ -173,12 +173,12 @@ export function link(name: LinkName): Need {
     text: `Toxiproxy on the ${name} link`,
     unmet({ links: { [name]: state } }) {
       if (state === "there") return null;
-      return state === "absent" ? { skip: `the target has no ${name} link that can carry faults` } : state;
+      return state === "absent" ? { skip: `the service has no ${name} link that can carry faults` } : state;
     },
   };
 }
 
-/** The stand-in of a dependency injects its own connection faults. */
+/** The mock of a dependency injects its own connection faults. */
 export const PROCESSOR_LINK: Need = {
   text: `${link("processor").text}, or ${CALLS.text}`,
   unmet: (context) => (context.endpoints.some(({ usualCall }) => usualCall) ? null : link("processor").unmet(context)),

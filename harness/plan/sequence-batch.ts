@@ -31,7 +31,7 @@ export function batchScenario(id: string, batch: Batch): Scenario {
     plan(context) {
       const [lack] = sequences.flatMap((sequence) => lacksOf(context, sequence));
       if (lack !== undefined)
-        return { lacking: `the sequence needs ${lack}, which this target no longer has: run \`fuzz\` again` };
+        return { lacking: `the sequence needs ${lack}, which this service no longer has: run \`fuzz\` again` };
       const lanes = lanesOf(sequences, laneCountOf(context)).map((lane, number): readonly Step[] => [
         { do: "wait", ms: number * STAGGER_MS },
         ...lane.flatMap((sequence) => sequenceSteps({ context, sequence, index: sequences.indexOf(sequence) })),

@@ -18,7 +18,7 @@ export const WORK: Need = {
     if (endpoints.some(({ work }) => work !== undefined)) return null;
     return canKill
       ? { skip: "no operation is known to have a job that follows its response", kind: "no-work" }
-      : { skip: "Idemproof did not start the target, so it cannot reach its workers (start)", kind: "not-started" };
+      : { skip: "Idemproof did not start the service, so it cannot reach its workers (start)", kind: "not-started" };
   },
 };
 

@@ -158,7 +158,7 @@ describe.concurrent("ground truth in SQL", () => {
     });
   });
 
-  test("when effects come late, the last reading also waits for one that the target did not acknowledge", async () => {
+  test("when effects come late, the last reading also waits for one that the service did not acknowledge", async () => {
     /** The number of effects that a last reading finds, if the second one follows two equal readings. */
     const foundIf = async (isLate: boolean) => {
       let readings = 0;

@@ -289,7 +289,7 @@ describe("the readings of the ground truth", () => {
     expect(history?.effects).toMatchObject({ known: false, absent: false, reason: expect.stringContaining(reason) });
   });
 
-  test("are absent if the target has none", () => {
+  test("are absent if the service has none", () => {
     const { effects } = new HistorySketch().withoutGroundTruth().attempt({}, 0, 20).build();
     expect(effects).toMatchObject({ known: false, absent: true });
   });

@@ -158,12 +158,12 @@ function interleavingsOf(
   size: RunSize,
 ): PlanContext["interleavings"] {
   if (file.start === undefined)
-    return { skip: "Idemproof did not start the target, so it cannot hold the target's statements" };
+    return { skip: "Idemproof did not start the service, so it cannot hold the service's statements" };
   if (file.start.replicas < 2)
     return { skip: "interleavings need a second replica (start.replicas)", kind: "one-replica" };
   if (Object.keys(databases).length === 0) {
     return {
-      skip: "the target uses no store that Idemproof provides, such as ${postgres} in start.env, so no statement can be held",
+      skip: "the service uses no store that Idemproof provides, such as ${postgres} in start.env, so no statement can be held",
       kind: "no-proxied-store",
     };
   }

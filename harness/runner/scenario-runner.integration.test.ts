@@ -128,7 +128,7 @@ test("no operation is attempted again when its retention is over", async () => {
   }
 });
 
-test("what was sent while a fault was active and is lost when it is healed says nothing about the target", async () => {
+test("what was sent while a fault was active and is lost when it is healed says nothing about the service", async () => {
   await using failpoints = await Failpoints.open();
   const SILENT = 4;
   let requests = 0;
@@ -158,7 +158,7 @@ test("what was sent while a fault was active and is lost when it is healed says 
   }
 });
 
-test("a fault that the target's own reconciler forestalled is reported, and causes no warning", async () => {
+test("a fault that the service's own reconciler forestalled is reported, and causes no warning", async () => {
   await using failpoints = await Failpoints.open();
   await using target = await serving(async (key, respond) => {
     await fetch(failpoints.url, { method: "POST", body: JSON.stringify({ phase: "reconciling", key, replica: "" }) });

@@ -63,7 +63,7 @@ test("a message of a queue has its id in a property, and needs the broker of the
   expect(() => read({ urls: undefined, start: without, deliveries: { placed } })).toThrow("no ${amqp} in start.env");
 });
 
-test("a target that only takes messages needs neither a port nor a ready path, and any other target does", () => {
+test("a service that only takes messages needs neither a port nor a ready path, and any other target does", () => {
   const start = { command: "./consumer", env: { AMQP: "${amqp}" } };
   const placed = { queue: "orders", body: { reference: "${operation}" } };
   expect(read({ urls: undefined, start, deliveries: { placed } }).file.start?.ready).toBe(undefined);

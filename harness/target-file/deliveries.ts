@@ -98,7 +98,7 @@ function waysOf(file: Json, { webhook, queue, id, sign }: Json): readonly string
     ...(namesGivenToReplicas(file).has("amqp") || usesCompose(file)
       ? []
       : [
-          "found `queue`, and no ${amqp} in start.env, expected it there: the target takes its messages from that broker",
+          "found `queue`, and no ${amqp} in start.env, expected it there: the service takes its messages from that broker",
         ]),
   ];
 }

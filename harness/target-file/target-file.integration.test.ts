@@ -26,7 +26,7 @@ test("a correct file is read with its defaults and its complete contract", async
 test("the example in the documentation has no mistakes", async () => {
   const example = `
 name: orders-api
-start:                          # left out when the target is already running at \`urls\`
+start:                          # left out when the service is already running at \`urls\`
   prepare: npm ci               # once
   command: node dist/server.js
   env: { PORT: "\${port}", DATABASE_URL: "\${postgres}", PROCESSOR_URL: "\${processor}", REDIS_URL: "\${redis}" }

@@ -19,7 +19,7 @@ test("a target that starts quickly has time for interleavings and for repeats", 
 
 test("without --budget, a target that starts slowly still gets interleavings", () => {
   const notes = [
-    "the target was ready after 30 s, so the interleavings got 10 s from then on, or more to finish those with one switch",
+    "the service was ready after 30 s, so the interleavings got 10 s from then on, or more to finish those with one switch",
   ];
   expect(readyAfter(30_000, 20_000, false)).toMatchObject({ searchMs: 10_000, notes });
 });
@@ -31,7 +31,7 @@ test("a budget that the user chose holds, and the note names one that is enough"
   });
 });
 
-test("the target is not started again for repeats if that would exceed the budget", () => {
+test("the service is not started again for repeats if that would exceed the budget", () => {
   expect(readyAfter(30_000, 60_000, true)).toMatchObject({ searchMs: 27_500, hasTimeForRepeats: false });
 });
 

@@ -91,7 +91,7 @@ export class ExploreBudget {
   /** What the user should know about a slow start. */
   get notes(): readonly string[] {
     if (this.#readyAt === null || !this.#isShort) return [];
-    const start = `the target was ready after ${seconds(this.#readyAt)} s`;
+    const start = `the service was ready after ${seconds(this.#readyAt)} s`;
     return this.#isChosen
       ? [`${start}, and the budget of ${seconds(this.#ms)} s includes its start; ${this.#advice} runs more`]
       : [

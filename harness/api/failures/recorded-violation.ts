@@ -95,13 +95,13 @@ function changeNotes(
   // The first release also hashed defaults, so a default that was added since then looks like a change.
   if (digestCovers === undefined) {
     return [
-      `${file ?? "the target"} has changed since the run, or this version reads it differently: the requests may differ`,
+      `${file ?? "the service"} has changed since the run, or this version reads it differently: the requests may differ`,
     ];
   }
   const [what, remedy] =
     file === null ? ["what --url, --body, and --header describe", "Give them as in the run"] : [file, "Restore it"];
   throw new Failure(
     "usage",
-    `${what} has changed since the run, so the same seed would send other requests. ${remedy}, or run the scenario against the target as it is now:\n  ${repeat}`,
+    `${what} has changed since the run, so the same seed would send other requests. ${remedy}, or run the scenario against the service as it is now:\n  ${repeat}`,
   );
 }

@@ -75,6 +75,6 @@ export function notesOf(starts: readonly JudgedStart[]): readonly string[] {
   );
   const each = [...sizes].map(([text, same]) => `${text} in shard ${same.map(({ shard }) => shard.index).join(", ")}`);
   const advice = "To make them equal, run every shard with the same --concurrency and --rounds";
-  const differing = `the target was slower on some machines, so the sizes differ: ${each.join("; ")}. ${advice}`;
+  const differing = `the service was slower on some machines, so the sizes differ: ${each.join("; ")}. ${advice}`;
   return [...(sizes.size > 1 ? [differing] : []), ...saved];
 }

@@ -46,7 +46,7 @@ test("a URL or a body with a secret is left out of the replay settings, and must
   expect((await targetAgain(replaySettings.source, { url, body, header })).file.urls).toEqual(url);
 });
 
-test("a target with a renewed secret or another address is still the target of the run", async () => {
+test("a target with a renewed secret or another address is still the service of the run", async () => {
   const replaySettings = await replaySettingsOf({ ...PLAIN, header: ["authorization: Bearer old-secret"] });
   const again = { url: ["http://127.0.0.1:2"], header: ["authorization: Bearer renewed-secret"] };
   const target = await targetAgain(replaySettings.source, again);

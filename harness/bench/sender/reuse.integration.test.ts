@@ -61,7 +61,7 @@ test("a trailer does not become a header of the next answer", async () => {
   expect(server.connections).toHaveLength(1);
 });
 
-test("a connection is not reused once the target may be about to close it", async () => {
+test("a connection is not reused once the service may be about to close it", async () => {
   const response = "HTTP/1.1 200 OK\r\nkeep-alive: timeout=2\r\ncontent-length: 0\r\n\r\n";
   await using server = await keepAliveServer(({ socket }) => socket.write(response));
   using sender = new Sender(TIMEOUT_MS);
@@ -73,7 +73,7 @@ test("a connection is not reused once the target may be about to close it", asyn
   expect(server.connections).toHaveLength(2);
 });
 
-test("a request gets a new connection if the target has closed the free one", async () => {
+test("a request gets a new connection if the service has closed the free one", async () => {
   await using server = await keepAliveServer(({ socket }) => socket.write(CREATED));
   using sender = new Sender(TIMEOUT_MS);
   await sender.send(server.url, REQUEST);
@@ -83,7 +83,7 @@ test("a request gets a new connection if the target has closed the free one", as
   expect(server.connections.map(requestsOn)).toEqual([1, 1]);
 });
 
-test("a request on a reused connection that the target resets is indeterminate, and is not repeated", async () => {
+test("a request on a reused connection that the service resets is indeterminate, and is not repeated", async () => {
   let answered = 0;
   await using server = await keepAliveServer(({ socket }) => {
     answered += 1;
@@ -98,7 +98,7 @@ test("a request on a reused connection that the target resets is indeterminate, 
   expect(requestsAt(server)).toBe(2);
 });
 
-test("while the target closes connections at any moment, no request arrives twice, and no refused one arrives", async () => {
+test("while the service closes connections at any moment, no request arrives twice, and no refused one arrives", async () => {
   let turn = 0;
   await using server = await keepAliveServer(({ socket }) => {
     turn += 1;

@@ -58,7 +58,7 @@ test("an oversized answer is read up to the size limit, and closes the connectio
   expect(taken).toBeLessThan(30);
 });
 
-test("the request has its headers, the host, the length of its body, and the path below that of the target's URL", async () => {
+test("the request has its headers, the host, the length of its body, and the path below that of the service's URL", async () => {
   await using server = await keepAliveServer(({ socket }) => socket.write(CREATED));
   using sender = new Sender(LONG_MS);
   await sender.send(new URL("/base/", server.url), REQUEST);

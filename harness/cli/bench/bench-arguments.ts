@@ -78,7 +78,7 @@ export function addBenchOptions(command: Command): Command {
     );
   const withStorage = withLoad
     .option("--volume <number/time>", "operations for which to project the storage (default: 1000000/day)", volumeOf)
-    .option("--retention <time>", "how long the target keeps their keys (default: 24h)", retentionOf)
+    .option("--retention <time>", "how long the service keeps their keys (default: 24h)", retentionOf)
     .option(
       "--expired <number>",
       "add this many expiring records, and measure latency during their cleanup",

@@ -23,7 +23,7 @@ describe("the zoo", () => {
   test("a target whose server is missing is named as not run, and the zoo does not pass", async () => {
     const args = ["zoo", "--quick", "--seeds", "1", "--target", "cache-decides", "--report-dir", directory];
     const { code, stdout } = await idemproof(args, { env: { PATH: directory, IDEMPROOF_REDIS_URL: "" } });
-    expect(stdout).toContain("? cache-decides  not run: the target needs Redis");
+    expect(stdout).toContain("? cache-decides  not run: the service needs Redis");
     expect(code).toBe(3);
   });
 

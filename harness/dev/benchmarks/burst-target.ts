@@ -33,7 +33,7 @@ export class BurstTarget implements AsyncDisposable {
   static async start(): Promise<BurstTarget> {
     const child = fork(fileURLToPath(new URL("./burst-target-process.js", import.meta.url)));
     const [message] = (await once(child, "message")) as [BurstTargetMessage];
-    if (!("ports" in message)) throw new Error("expected the ports as the first message of the target");
+    if (!("ports" in message)) throw new Error("expected the ports as the first message of the service");
     return new BurstTarget(child, message.ports);
   }
 
@@ -45,7 +45,7 @@ export class BurstTarget implements AsyncDisposable {
   async takeArrivals(): Promise<Arrivals> {
     this.#process.send("take arrivals");
     const [message] = (await once(this.#process, "message")) as [BurstTargetMessage];
-    if ("ports" in message) throw new Error("expected arrivals, found the ports of the target again");
+    if ("ports" in message) throw new Error("expected arrivals, found the ports of the service again");
     return message;
   }
 

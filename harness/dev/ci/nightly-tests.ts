@@ -222,7 +222,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/environment/killed.long": [
     ['behind: "starting PostgreSQL"', 'behind: "starting the replicas"', 'behind: "[1/1]"'],
     ["by SIGINT during a run", "by SIGTERM during a run", "attempts wait for it", "after the second signal"],
-    ["while initdb runs", "while prepare hangs", "while the target is not ready", "the plain request has no answer"],
+    ["while initdb runs", "while prepare hangs", "while the service is not ready", "the plain request has no answer"],
     ["PostgreSQL killed for good", "a PostgreSQL server of the user"],
   ],
   "harness/runner/trials/stripe/flows.long": [
@@ -237,7 +237,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
       "the target sharded",
       "the target inbox-webhook",
       "the target inbox-broker",
-      "the target put-to-client-id",
+      "the service put-to-client-id",
       "the target redis-expiry",
     ],
   ],

@@ -2,12 +2,12 @@
 import type { Scenario } from "../../model/run/scenario.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `A requirement applies as far as the contract promises it. A run skips a scenario if the target lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
+const INTRODUCTION = `A requirement applies as far as the contract promises it. A run skips a scenario if the service lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
 operation, and these:`;
 
 const HOOKS = `A service with a [store proxy](faults.md#faults-between-statements) needs no \`slow\` and no \`fails\`.
 
-\`--quick\` has fewer rounds, and leaves out the scenarios that are marked **long**. Of those marked **core**, it runs what this target needs for a lost
+\`--quick\` has fewer rounds, and leaves out the scenarios that are marked **long**. Of those marked **core**, it runs what this service needs for a lost
 commit response, an error and a crash after the effect, failed and declined calls, and a takeover. The seed never chooses a check.`;
 
 /** Needs that many scenarios share: their text, a short name for it, and what that name means. */

@@ -1,4 +1,4 @@
-/** Plants defects in front of the stand-ins, as a faulty gateway would: a stand-in records only what gets through. */
+/** Plants defects in front of the mocks, as a faulty gateway would: a mock records only what gets through. */
 import { CallFaults } from "../../environment/dependencies/call-faults.ts";
 import { CallLog } from "../../environment/dependencies/call-log.ts";
 import { StandIn } from "../../environment/dependencies/stand-in.ts";
@@ -35,7 +35,7 @@ export function plantAtStandIns(planter: Planter): void {
   };
 }
 
-/** A shadow would forward a call again. The old `${processor}` has its preset and its account outside of the stand-in. */
+/** A shadow would forward a call again. The old `${processor}` has its preset and its account outside of the mock. */
 function hasShadow({ file }: StandIn): boolean {
   return file.forward === undefined && (file.preset ?? file.respond ?? file.openapi) !== undefined;
 }

@@ -71,7 +71,7 @@ if (behaviour === "daemonises") {
   daemon.unref();
   setInterval(() => undefined, 1_000);
 } else {
-  console.error(`this target misbehaves (${behaviour}) after orders: ${after}`);
+  console.error(`this service misbehaves (${behaviour}) after orders: ${after}`);
   listen();
 }
 

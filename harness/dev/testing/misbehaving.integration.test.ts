@@ -80,7 +80,7 @@ async function runHere(
 }
 
 describe.concurrent("a target that", () => {
-  const lost = "the target was lost in mid-run: the target no longer responds";
+  const lost = "the service was lost in mid-run: the service no longer responds";
 
   // The longest test comes first, because it mostly waits.
   test("stops responding during a run ends the run, with the default timeout", async () => {
@@ -97,17 +97,17 @@ describe.concurrent("a target that", () => {
 
   test.each<[string, string]>([
     ["exits", "got a connection that was closed before the response, expected 201; replica 0 ended with exit code 3"],
-    ["silent", "got no response within 1500 ms, expected 201; the target's output is in the folder logs"],
+    ["silent", "got no response within 1500 ms, expected 201; the service's output is in the folder logs"],
     ["fails", 'got 500 with {"error":"out of order"}, expected 201; check `request`, `success`, and `callers`'],
     ["not-found", 'got 404 with {"error":"unknown"}, expected 201'],
     ["closes", "got a connection that was closed before the response, expected 201"],
     ["resets", "got a connection that was reset before the response, expected 201"],
     ["garbage", "got something that is not an HTTP response (Parse Error"],
-    ["endless-headers", "expected 201; the target's output is in the folder logs"],
+    ["endless-headers", "expected 201; the service's output is in the folder logs"],
     ["endless-body", "got no response within 1500 ms, expected 201"],
     ["huge", "got a response too large to read completely, expected 201"],
     ["half-an-answer", "got a response that was cut off, expected 201"],
-    ["refuses", "expected 201; the target's output is in the folder logs"],
+    ["refuses", "expected 201; the service's output is in the folder logs"],
     ["loses", "create was acknowledged, and within 3000 ms `effects` returned no row whose `operation` is its marker"],
   ])("%s at its first order is not ready, and the message says why", async (behaviour, words) => {
     const error = await runHere(behaviour, 0, []);
@@ -150,11 +150,11 @@ describe.concurrent("a target that", () => {
   test("ends after its last response makes the run inconclusive, although no response is missing", async () => {
     const judgement = await runHere("leaves", MID_RUN, await loadScenarios(["duplicates-at-once"]));
     expect(judgement).toMatchObject({ result: "inconclusive" });
-    expect((judgement as Judgement).reasons.join("\n")).toContain("the target was lost in mid-run: replica 0 ended");
+    expect((judgement as Judgement).reasons.join("\n")).toContain("the service was lost in mid-run: replica 0 ended");
   });
 
   test.each<[string, number, string]>([
-    ["exits", 3, "because the target was lost in mid-run: replica 0 ended with exit code 3 (its output is in "],
+    ["exits", 3, "because the service was lost in mid-run: replica 0 ended with exit code 3 (its output is in "],
     ["fails", 1, "FAIL"],
     ["loses", 1, "acknowledged-effect-exists"],
   ])("%s during a run is reported in the output", async (behaviour, code, words) => {

@@ -33,9 +33,9 @@ test.each<[string, Step[], TargetFacts?]>([
     "hang at claimed: another fault waits at the same place of one",
     [during({ fault: "throw", at: atClaim }, during({ fault: "hang", at: atClaim }, send(one)))],
   ],
-  ["throw: cannot be injected into this target", [during({ fault: "throw" }, send(one))]],
+  ["throw: cannot be injected into this service", [during({ fault: "throw" }, send(one))]],
   [
-    "kill-replica: cannot be injected into this target",
+    "kill-replica: cannot be injected into this service",
     [during({ fault: "kill-replica" }, { do: "join" })],
     { ...richTarget, canKill: false },
   ],

@@ -151,7 +151,7 @@ function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readon
     ...(at && around.some((other) => JSON.stringify(other.at) === JSON.stringify(at))
       ? [`${place}: another fault waits at the same place of ${fired}`]
       : []),
-    ...(canInject(fault, facts) ? [] : [`${place}: cannot be injected into this target`]),
+    ...(canInject(fault, facts) ? [] : [`${place}: cannot be injected into this service`]),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** The stand-ins of one environment without a target, for tests that make the calls themselves. */
+/** The mocks of one environment without a target, for tests that make the calls themselves. */
 import { Failure } from "../../core/fail.ts";
 import { CallFaults } from "../../environment/dependencies/call-faults.ts";
 import { Dependencies } from "../../environment/dependencies/dependencies.ts";

@@ -168,7 +168,7 @@ test("a target that names RabbitMQ is skipped with a clear reason if none is ins
     { env: { PATH: "" } },
   );
   expect(stderr).toContain(
-    "idemproof: skipped: the target needs RabbitMQ, and none was found: give its URL in IDEMPROOF_AMQP_URL, put rabbitmq-server on PATH (Debian: apt-get install rabbitmq-server), or pull the image rabbitmq:4-alpine for a running Docker engine",
+    "idemproof: skipped: the service needs RabbitMQ, and none was found: give its URL in IDEMPROOF_AMQP_URL, put rabbitmq-server on PATH (Debian: apt-get install rabbitmq-server), or pull the image rabbitmq:4-alpine for a running Docker engine",
   );
   expect(code).toBe(3);
 });

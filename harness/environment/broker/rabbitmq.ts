@@ -58,7 +58,7 @@ async function starter(reaper: Reaper, logs: string, options: RabbitmqOptions): 
   if ((await outputOf("docker", ["image", "inspect", IMAGE])) !== null) return container(reaper, logs, options);
   throw new Failure(
     "unavailable",
-    `the target needs RabbitMQ, and none was found: give its URL in ${VARIABLE}, put rabbitmq-server on PATH (Debian: apt-get install rabbitmq-server), or pull the image ${IMAGE} for a running Docker engine`,
+    `the service needs RabbitMQ, and none was found: give its URL in ${VARIABLE}, put rabbitmq-server on PATH (Debian: apt-get install rabbitmq-server), or pull the image ${IMAGE} for a running Docker engine`,
   );
 }
 

@@ -140,7 +140,7 @@ export function isApplication({ project, compose }: Services, name: string): boo
   return originOf(name) === originOf(compose.service);
 }
 
-/** The part of `start.env` for a service. Any service gets the stand-in of a dependency, if it has that variable. */
+/** The part of `start.env` for a service. Any service gets the mock of a dependency, if it has that variable. */
 export function variablesFor(plan: Services & Pick<Plan, "start">, name: string): Variables {
   if (isApplication(plan, name)) return plan.start.env;
   const own = variablesOf(plan.project.services[name] ?? {});

@@ -1,4 +1,4 @@
-/** Faults at the calls of one operation. They need no failpoints: the stand-in holds the call, or its response. */
+/** Faults at the calls of one operation. They need no failpoints: the mock holds the call, or its response. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Injection as FiredFault } from "../../model/run/controls.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";

@@ -1,4 +1,4 @@
-/** Lets a trace listen to the calls at some stand-ins, with their payloads and responses. */
+/** Lets a trace listen to the calls at some mocks, with their payloads and responses. */
 import type { Incoming, Reaction } from "../processor/processor-server.ts";
 import type { SeenCall } from "./seen-call.ts";
 

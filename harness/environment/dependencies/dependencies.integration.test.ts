@@ -68,7 +68,7 @@ test("it does the same at `serve`", async () => {
   await payAndRefund(sdkAt(new URL(mock.names["url"] ?? "")));
 });
 
-test("an SDK that ignores HTTPS_PROXY reaches its stand-in, and an undeclared host is refused", async () => {
+test("an SDK that ignores HTTPS_PROXY reaches its mock, and an undeclared host is refused", async () => {
   await using standIns = await openStandIns({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
   const program = `
     require("dns").lookup = (host) => { throw new Error("looked up " + host); };
@@ -99,7 +99,7 @@ test("a client of Node.js reaches a declared host at any port", async () => {
   expect(standIns.results()).toEqual(["executed", "executed"]);
 });
 
-test("with `starttls`, a process of the target trusts the mail server, and gets no proxy", async () => {
+test("with `starttls`, a process of the service trusts the mail server, and gets no proxy", async () => {
   await using standIns = await openStandIns({ smtp: { preset: "smtp", starttls: true } });
   const program = `
     const socket = require("net").connect(${standIns.urlOf("smtp").port}, "127.0.0.1");

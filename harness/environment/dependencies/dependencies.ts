@@ -1,4 +1,4 @@
-/** Starts the stand-ins of one environment. Each replica gets addresses of its own, so each call shows its replica. */
+/** Starts the mocks of one environment. Each replica gets addresses of its own, so each call shows its replica. */
 
 import { once } from "node:events";
 import type { AddressInfo, Server, Socket } from "node:net";
@@ -35,7 +35,7 @@ export class Dependencies implements Disposable {
   readonly late: LateCalls;
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   storeProxies: readonly StoreProxy[] = [];
-  /** Only for a load. The stand-ins are there, and none here. */
+  /** Only for a load. The mocks are there, and none here. */
   thread: StandInThread | undefined;
   readonly standIns: readonly StandIn[];
   readonly #servers: Server[] = [];

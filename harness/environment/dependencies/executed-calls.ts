@@ -1,4 +1,4 @@
-/** The state of a stand-in for checkpoints: a table for each route, and a row for each call that took effect. */
+/** The state of a mock for checkpoints: a table for each route, and a row for each call that took effect. */
 import { parseJson } from "../../core/json.ts";
 import type { Fields } from "../../model/client/request-fields.ts";
 import { siteOf } from "../../model/run/outbound.ts";
@@ -23,12 +23,12 @@ export class ExecutedCalls implements RestorableStore {
   #tables: StoreState["tables"] = new Map();
   /** How many calls have made ids, by route. So the calls of one route do not change the ids of another. */
   #counts = new Map<string, number>();
-  /** By route and key, for the keys whose replays the stand-in does not answer by itself. */
+  /** By route and key, for the keys whose replays the mock does not answer by itself. */
   #byKey = new Map<string, Effect>();
   /** The last PUT or DELETE of each URL. */
   #byUrl = new Map<string, Effect>();
 
-  /** `save` keeps the rest of the stand-in's state. */
+  /** `save` keeps the rest of the mock's state. */
   constructor(save: () => Restore) {
     this.#save = save;
   }

@@ -1,4 +1,4 @@
-/** The bytes of the ids that stand-ins make. They are random, unless a call must get the same ids after a restore. */
+/** The bytes of the ids that mocks make. They are random, unless a call must get the same ids after a restore. */
 import { createHash, randomBytes } from "node:crypto";
 
 const ID_BYTES = 16;

@@ -1,5 +1,5 @@
 /**
- * `${processor}` is a stand-in with the preset `processor`. Each charge states its marker, so its calls need no ties.
+ * `${processor}` is a mock with the preset `processor`. Each charge states its marker, so its calls need no ties.
  * `GET /lab/account` lists them for the ground truth, which a load reads from another thread.
  */
 import type { Call, CallResult, Charge } from "../../model/run/account.ts";

@@ -1,6 +1,6 @@
 /**
  * The `HTTPS_PROXY` of a target. It opens no connection to any host: it ends TLS itself and gives each request to the
- * stand-in of its host. A client that ignores proxies can also begin TLS at this port directly.
+ * mock of its host. A client that ignores proxies can also begin TLS at this port directly.
  */
 import { createServer, type Server } from "node:net";
 import type { Duplex } from "node:stream";

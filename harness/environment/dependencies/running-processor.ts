@@ -1,4 +1,4 @@
-/** Starts the stand-in behind `${processor}`, and reads its account. */
+/** Starts the mock behind `${processor}`, and reads its account. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Speaks SMTP for a stand-in. It accepts any sender and any password, and delivers nothing. */
+/** Speaks SMTP for a mock. It accepts any sender and any password, and delivers nothing. */
 import type { Server } from "node:net";
 import PostalMime from "postal-mime";
 import { SMTPServer } from "smtp-server";

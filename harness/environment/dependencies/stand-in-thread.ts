@@ -1,5 +1,5 @@
 /**
- * Runs the stand-ins of a load in a thread of their own, so that their work does not delay the generator. During the
+ * Runs the mocks of a load in a thread of their own, so that their work does not delay the generator. During the
  * calibration, this thread's log still gets every call. After it, the calls go straight to the judge.
  */
 import { type MessagePort, Worker } from "node:worker_threads";
@@ -64,7 +64,7 @@ export interface CallBatch {
 const YOUNG_GENERATION_MIB = 8;
 
 export class StandInThread implements Disposable {
-  /** Resolves when the stand-ins listen. */
+  /** Resolves when the mocks listen. */
   readonly names: Promise<AllNames>;
   readonly #worker: Worker;
   readonly #log: CallLog;
@@ -89,7 +89,7 @@ export class StandInThread implements Disposable {
         resolve(message.names);
       });
       this.#worker.on("error", (error) => {
-        this.#failure = `the stand-ins of the dependencies failed: ${messageOf(error)}`;
+        this.#failure = `the mocks of the dependencies failed: ${messageOf(error)}`;
         reject(error);
         for (const one of this.#asked.values()) one.reject(new Error(this.#failure));
       });

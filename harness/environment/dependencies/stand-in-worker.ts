@@ -1,4 +1,4 @@
-/** The thread that serves the stand-ins of a load. `stand-in-thread.ts` starts it. */
+/** The thread that serves the mocks of a load. `stand-in-thread.ts` starts it. */
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { CallPosition } from "../../model/run/outbound.ts";
 import { besideNamesOf } from "../replicas/worker.ts";

@@ -130,7 +130,7 @@ export class StandIn {
     for (const [url, { at }] of this.#lastWrites) if (at < time) this.#lastWrites.delete(url);
   }
 
-  /** From its first call on, the stand-in keeps its executed calls, and its ids follow from them. */
+  /** From its first call on, the mock keeps its executed calls, and its ids follow from them. */
   restorable(): ExecutedCalls {
     this.#executed ??= new ExecutedCalls(() => {
       const parts = [this.#keys.save(), this.announced.save(), this.#preset.save?.()];

@@ -73,9 +73,7 @@ let hasWarned = false;
 export function tooLong(): Error {
   const found = `more than ${BODY_BYTES_MAX} bytes`;
   if (!hasWarned)
-    warn(
-      `a call to a stand-in had ${found}. Idemproof refuses such calls and does not judge them: use smaller test data`,
-    );
+    warn(`a call to a mock had ${found}. Idemproof refuses such calls and does not judge them: use smaller test data`);
   hasWarned = true;
   return new Error(`the body has ${found}`);
 }

@@ -123,7 +123,7 @@ describe.concurrent("a lab", () => {
     expect((await fetch(new URL("/health", lab.target.urls[0]))).status).toBe(200);
   });
 
-  test("gives up when every port is taken, and shows what the target wrote", async () => {
+  test("gives up when every port is taken, and shows what the service wrote", async () => {
     const words = await failureOf({ start: { command: "echo EADDRINUSE ${port}; exit 1" } });
     expect(words).toMatch(
       /^replica 0 ended with exit code 1 before it was ready; its last lines:\n( {4}EADDRINUSE \d+\n?){3}$/,
@@ -265,7 +265,7 @@ describe.concurrent("a lab", () => {
     await expect(fetch(new URL("/health", lab.target.urls[0]))).rejects.toThrow();
   });
 
-  test("runs `prepare` once, in the target's folder, without the variables of single replicas", async () => {
+  test("runs `prepare` once, in the service's folder, without the variables of single replicas", async () => {
     const prepare = 'echo "$HELLO|$(printenv PORT || echo none)|$(basename "$PWD")" > prepared; echo prepared';
     const { lab, logs } = await open({ start: { prepare, replicas: 2, env: { PORT: "${port}", HELLO: "there" } } });
     await lab[Symbol.asyncDispose]();

@@ -9,7 +9,7 @@ import { warnOfLiveKeys } from "./live-keys.ts";
 
 const LIVE = "sk_live_madeup";
 
-test("a warning names each place that gives the target a live key, once, and never the key", async () => {
+test("a warning names each place that gives the service a live key, once, and never the key", async () => {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeFile(join(directory, ".env"), `# OLD=${LIVE}\r\nexport IN_FILE="${LIVE}"\r\nREPLACED=${LIVE}\r\n`);

@@ -1,4 +1,4 @@
-/** Warns if a target gets a live Stripe key. A client that passes the stand-in would then move real money. */
+/** Warns if a target gets a live Stripe key. A client that passes the mock would then move real money. */
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { warn } from "../../core/warning.ts";
@@ -20,7 +20,7 @@ export async function warnOfLiveKeys(target: Target, project?: Project): Promise
   if (places === "" || warned.has(places)) return;
   warned.add(places);
   warn(
-    `${target.file.name} gets a live Stripe key from ${places}. A call that does not reach a stand-in would move real money: replace the key with one such as sk_test_local`,
+    `${target.file.name} gets a live Stripe key from ${places}. A call that does not reach a mock would move real money: replace the key with one such as sk_test_local`,
   );
 }
 

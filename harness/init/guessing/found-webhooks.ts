@@ -23,7 +23,7 @@ import { handlersIn } from "./handlers.ts";
 import { withSetup } from "./webhook-setup.ts";
 
 export interface FoundWebhooks {
-  /** With the responses of stand-ins that the deliveries need. */
+  /** With the responses of mocks that the deliveries need. */
   given: Given;
   /** Where the deliveries have their id. */
   id?: Payload["id"] | undefined;
@@ -92,7 +92,7 @@ export async function foundWebhooks(
   const own = JSON.stringify([given.own?.["deliveries"], given.own?.["related"]]);
   for (const [index, webhook] of webhooks.filter(({ line }) => !own.includes(line)).entries()) {
     const { line } = webhook;
-    if (line === ofStripe) found.notes.push(`${line} needs no key: it gets the events of the stand-in for Stripe`);
+    if (line === ofStripe) found.notes.push(`${line} needs no key: it gets the events of the mock for Stripe`);
     else if (!("start" in given.place) || index >= TRIED_MAX)
       found.leftOut.push({ line, why: `it receives webhooks, and needs no key. ${WITH_A_PAYLOAD}` });
     else await tryWebhook(webhook, session, found);
@@ -130,7 +130,7 @@ async function tryWebhook(webhook: Candidate, session: Session, found: FoundWebh
     found.requests += requests;
     const seen = typeof judgement === "string" ? null : writesSeen(judgement, () => line);
     const hasEffect = seen?.writes.some((one) => /\((effect|unclear)\)$/.test(one));
-    // A receiver that looks its message up does nothing until the stand-in has the provider's response.
+    // A receiver that looks its message up does nothing until the mock has the provider's response.
     const lookup = isReal && typeof judgement !== "string" ? lookupIn(judgement) : undefined;
     if (seen !== null && (hasEffect || lookup !== undefined)) {
       found.given = given;

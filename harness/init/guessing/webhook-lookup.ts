@@ -1,4 +1,4 @@
-/** A receiver may ask its provider for the state of an object. These are the responses to try at the stand-in. */
+/** A receiver may ask its provider for the state of an object. These are the responses to try at the mock. */
 
 import { ranked } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

@@ -1,4 +1,4 @@
-/** A test that fails right after a call to a stand-in probably fails on the response that `init` has guessed. */
+/** A test that fails right after a call to a mock probably fails on the response that `init` has guessed. */
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";

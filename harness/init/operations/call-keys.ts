@@ -49,12 +49,12 @@ export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolea
   };
 }
 
-/** A stand-in without `key` gives each duplicate another id, and a correct service may pass that on. */
+/** A mock without `key` gives each duplicate another id, and a correct service may pass that on. */
 export function withoutStandInRace<Seen extends Pick<Proposal, "findings" | "contract">>(proposal: Seen): Seen {
   const contract = proposal.contract.map((one) => {
     if (!one.seen.startsWith(RACE)) return one;
     const { actual: _, ...line } = one;
-    return { ...line, seen: "seen while a stand-in still ignored keys" };
+    return { ...line, seen: "seen while a mock still ignored keys" };
   });
   return { ...proposal, contract, findings: proposal.findings.filter((one) => !one.includes(RACE)) };
 }

@@ -22,7 +22,7 @@ async function outcome(given: Given, log: Parameters<typeof withAnsweredCalls>[1
 
 test("a failure names the call without a response, and then the guess that did not help", async () => {
   const first = await outcome(GIVEN, [READ], refused());
-  expect(first?.message).toMatch(/2xx: the service calls GET \/rates at carrier, and the stand-in has no such route/);
+  expect(first?.message).toMatch(/2xx: the service calls GET \/rates at carrier, and the mock has no such route/);
   const [answered = GIVEN] = first?.tries ?? [];
   expect(valueIn(answered.place, ["dependencies", "carrier", "respond", "GET /rates"])).toBeDefined();
   const second = await outcome(answered, [{ ...READ, result: "read" }], refused());

@@ -1,4 +1,4 @@
-/** A guessed stand-in answers only `POST /*`. Names the other calls of the service, and adds their routes to the file. */
+/** A guessed mock answers only `POST /*`. Names the other calls of the service, and adds their routes to the file. */
 import { Failure } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
@@ -54,7 +54,7 @@ export function callLeads(failure: Failure, given: Given, files: ProjectFiles): 
     title: withoutEnvironment(`a response to ${subject}`),
     given: calls.reduce((one, call) => withRoute(one, call, files), given),
   };
-  const lead = { subject, why: "a stand-in lacks a route", changes: [answer] };
+  const lead = { subject, why: "a mock lacks a route", changes: [answer] };
   if (!found?.hasWorked) return [lead];
   const notes = [...(given.notes ?? []), ...calls.map((call) => adviceOn([call]))];
   return [
@@ -63,7 +63,7 @@ export function callLeads(failure: Failure, given: Given, files: ProjectFiles): 
   ];
 }
 
-/** The first GET for which a guessed stand-in had no route. */
+/** The first GET for which a guessed mock had no route. */
 export function missingRead<One extends Call>(given: Given, log: readonly One[]): One | undefined {
   return log.find((call) => call.result === "undeclared" && call.route.startsWith("GET ") && isGuessed(given, call));
 }
@@ -115,7 +115,7 @@ function nameOf({ route, dependency }: Call): string {
 
 function adviceOn(calls: readonly Call[]): string {
   const places = [...new Set(calls.map(({ dependency }) => `dependencies.${dependency}.respond`))].join(" and ");
-  return `the service calls ${calls.map(nameOf).join(" and ")}, and the stand-in has no such route: write its response into ${places}`;
+  return `the service calls ${calls.map(nameOf).join(" and ")}, and the mock has no such route: write its response into ${places}`;
 }
 
 function guessNote(call: Call): string {

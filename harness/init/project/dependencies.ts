@@ -1,4 +1,4 @@
-/** Proposes `dependencies`: a stand-in for each `${dependency.NAME}` of `start`. */
+/** Proposes `dependencies`: a mock for each `${dependency.NAME}` of `start`. */
 import { namesIn } from "../../core/placeholder.ts";
 import type { Written } from "../../detect/sample.ts";
 

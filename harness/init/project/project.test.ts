@@ -219,7 +219,7 @@ test("a script that creates the tables is the migration, unless the service load
   expect(await proposed(loading)).toMatchObject({ migrate: undefined });
 });
 
-test("a webhook secret with a default in the code is set, so that the stand-in can sign its events", async () => {
+test("a webhook secret with a default in the code is set, so that the mock can sign its events", async () => {
   const { env } = await proposed({
     "package.json": manifest(["express"]),
     "server.js": 'process.env.STRIPE_WEBHOOK_SECRET ?? "whsec_example"',

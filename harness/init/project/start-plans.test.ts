@@ -187,7 +187,7 @@ test("only code with transactions gets MongoDB as a replica set", async () => {
   expect(await stepsFor("")).toMatchObject({ beside: { mongodb: expect.not.stringContaining("--replSet") } });
 });
 
-test("the key of a third party is empty, unless it has a stand-in or an empty value would let the real one in", async () => {
+test("the key of a third party is empty, unless it has a mock or an empty value would let the real one in", async () => {
   const files = {
     "package.json": manifest(["express", "@sendgrid/mail", "twilio"]),
     "server.js": 'fetch("https://api.tatum.io/v3")',

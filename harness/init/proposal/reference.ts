@@ -132,7 +132,7 @@ async function findText(
   return late ?? unique ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
 }
 
-/** `calls`: the text of each call that the stand-ins got meanwhile. */
+/** `calls`: the text of each call that the mocks got meanwhile. */
 async function withCalls<Result>(tap: CallTap | undefined, send: () => Promise<Result>) {
   const calls: string[] = [];
   if (tap !== undefined)

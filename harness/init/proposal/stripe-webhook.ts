@@ -1,4 +1,4 @@
-/** Lets the stand-in for Stripe send its events, if the service has a secret and a route for them. */
+/** Lets the mock for Stripe send its events, if the service has a secret and a route for them. */
 
 import { ranked } from "../../detect/sample.ts";
 import { sendCounted, type Traffic } from "../../detect/traffic.ts";

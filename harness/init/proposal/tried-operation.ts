@@ -19,7 +19,7 @@ export interface Explored {
   readonly traffic: Traffic;
   readonly database: WatchedDatabase | null;
   readonly processor: Processor | null;
-  /** Shows the calls to the stand-ins. */
+  /** Shows the calls to the mocks. */
   readonly tap?: CallTap | undefined;
 }
 

@@ -22,7 +22,7 @@ export interface ComposeProposal {
   readonly start: Written;
   readonly notes: readonly string[];
   readonly workers: readonly string[];
-  /** Those that lead the service to the stand-ins for Stripe and mail. */
+  /** Those that lead the service to the mocks for Stripe and mail. */
   readonly variables: readonly Variable[];
 }
 

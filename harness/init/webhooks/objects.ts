@@ -59,7 +59,7 @@ export async function webhookObjects(given: Given, search: Search): Promise<Webh
   return { ...first, requests };
 }
 
-/** `lookup` in the result: a GET for which the stand-in had no route. */
+/** `lookup` in the result: a GET for which the mock had no route. */
 async function searched(given: Given, search: Search): Promise<WebhookObjects> {
   const { path, payload, options, files } = search;
   const nothing = { given, redeliveries: [], requests: 0 };

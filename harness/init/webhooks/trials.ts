@@ -10,7 +10,7 @@ import type { Explored } from "../proposal/tried-operation.ts";
 import type { Payload } from "./payload.ts";
 
 export interface Receiver extends Explored {
-  /** The calls to the stand-ins. It grows during the trials. */
+  /** The calls to the mocks. It grows during the trials. */
   readonly calls: readonly SeenCall[];
   /** A client that delivers this payload, with its signature. */
   senderOf(payload: Payload): Promise<Client>;
@@ -21,7 +21,7 @@ export interface Sent {
   /** The tables that got or changed a row, and the calls that took effect. */
   readonly places: readonly string[];
   readonly placesOfSetup: readonly string[];
-  /** The names of the steps whose value is an id from a stand-in. */
+  /** The names of the steps whose value is an id from a mock. */
   readonly issued: readonly string[];
 }
 

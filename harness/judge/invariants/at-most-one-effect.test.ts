@@ -24,7 +24,7 @@ test("if every key outlived its retention, the skip says so", () => {
   expect(atMostOneEffect.check(sketch.books([effect("op")]).build())).toEqual({
     result: "skip",
     reason:
-      "every key outlived its retention of 100 ms, so a second execution was allowed; start the target with a longer one (contract.retentionMs)",
+      "every key outlived its retention of 100 ms, so a second execution was allowed; start the service with a longer one (contract.retentionMs)",
     excused: false,
   });
 });

@@ -112,7 +112,7 @@ function retriedTooLate({ contract }: History, { use: { reference, attempts } }:
     reason:
       `${found} effects of ${reference}, but ${last === undefined ? "a retry" : name(last)} came after the ` +
       `retention of ${contract.retentionMs} ms, when a second effect is allowed: ` +
-      "start the target with a longer retention and set `contract.retentionMs`",
+      "start the service with a longer retention and set `contract.retentionMs`",
   };
 }
 

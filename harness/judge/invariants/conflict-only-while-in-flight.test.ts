@@ -131,7 +131,7 @@ test("an attempt without a response may be executing until its lease is over", (
   expect(check(sketch(90_000).contract({ leaseMs: "undocumented" })).result).toBe("pass");
 });
 
-test("a gateway error does not end the target's work", () => {
+test("a gateway error does not end the service's work", () => {
   const sketch = (status: number) =>
     new HistorySketch().attempt({}, 0, 20, answer(status)).attempt({}, 50, 60, conflict);
   expect(check(sketch(504)).result).toBe("pass");

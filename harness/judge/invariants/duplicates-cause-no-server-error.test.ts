@@ -106,7 +106,7 @@ test("what a fault touches is not judged, until two seconds after it was healed"
   expect(check(new HistorySketch().paused(0, 100, null).attempt({}, 9_000, 9_050, hung)).result).toBe("skip");
 });
 
-test("a client that disconnects, or a broken connection, is not a timeout of the target", () => {
+test("a client that disconnects, or a broken connection, is not a timeout of the service", () => {
   for (const reason of ["aborted", "reset", "closed", "truncated"] as const) {
     expect(check(new HistorySketch().attempt({}, 0, 20, { kind: "indeterminate", reason })).result).toBe("skip");
   }
@@ -129,7 +129,7 @@ test("a 5xx that the contract promises for malformed keys passes only for those 
   expect(answered({}, 500)).toBe("fail");
 });
 
-test("a connection that a fault cut may fail a request much later, if the target recovers", () => {
+test("a connection that a fault cut may fail a request much later, if the service recovers", () => {
   const later = (fault: string, place: FaultSketch, recovered: AttemptSketch | null) => {
     const sketch = new HistorySketch().fault(fault, place, 10, 100).attempt({}, 5_000, 5_010, answer(500));
     return check(recovered === null ? sketch : sketch.attempt(recovered, 5_100, 5_110)).result;

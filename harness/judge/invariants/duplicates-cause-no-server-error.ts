@@ -13,8 +13,8 @@ import { attemptsOfLastTry, isInLastTry } from "../evidence/tries.ts";
 
 const WITNESSES_MAX = 5;
 const KEYLESS_TOO =
-  "requests without a key timed out too: the target did not keep up, or paused for longer than --timeout; " +
-  "lower --rate, or check what the target did at that time";
+  "requests without a key timed out too: the service did not keep up, or paused for longer than --timeout; " +
+  "lower --rate, or check what the service did at that time";
 
 export const duplicatesCauseNoServerError = {
   id: "duplicates-cause-no-server-error",
@@ -61,13 +61,13 @@ function warningOf(history: History): string | null {
     excuse === "slow-machine" && !endpointOf(history, one).isBaseline ? [one] : [],
   );
   if (slow.length > 0) {
-    return `${counted(slow.length, "attempt")} timed out while other requests were slow too: either the target hangs, or the machine is too slow to tell; ${slow.some(isTimeout) ? "raise --timeout" : "start the target with a longer lease"}`;
+    return `${counted(slow.length, "attempt")} timed out while other requests were slow too: either the service hangs, or the machine is too slow to tell; ${slow.some(isTimeout) ? "raise --timeout" : "start the service with a longer lease"}`;
   }
   const late = excused.filter(([, excuse]) => excuse !== "slow-machine" && isSlowness(excuse)).length;
   const { length: sent } = attemptsOfLastTry(history);
   if (late <= Math.max(SLOW_ERRORS_MAX, sent * SLOW_ERRORS_SHARE_MAX)) return null;
   const ofMachine = excused.some(([, excuse]) => excuse === "busy-machine") ? " or use an idle machine" : "";
-  return `${late} of ${sent} attempts got a slow server error, which is too many to excuse: the target's log in the folder logs has the error. If it is a timeout, raise that timeout${ofMachine}`;
+  return `${late} of ${sent} attempts got a slow server error, which is too many to excuse: the service's log in the folder logs has the error. If it is a timeout, raise that timeout${ofMachine}`;
 }
 
 function accuse(failed: readonly Recorded[]): Violation {

@@ -84,7 +84,7 @@ test("a column that holds a time in any effect is not compared in the others", (
   expect(check(sketch)).toEqual({ result: "pass", checked: 1 });
 });
 
-test("the target's own mapping goes before equal names", () => {
+test("the service's own mapping goes before equal names", () => {
   const sketch = (amount: number) =>
     new HistorySketch()
       .answers({ cents: "/charge/amount" })

@@ -162,7 +162,7 @@ const fraction: AttemptSketch = {
 };
 const ownKey = { operation: "alone", key: "alone" };
 
-test("a value similar to the plain one is a violation only if the target distinguishes the two", () => {
+test("a value similar to the plain one is a violation only if the service distinguishes the two", () => {
   const confused = () => after(answer(201, { amount: 10 }), fraction);
   expect(check(confused().attempt({ ...fraction, ...ownKey }, 50, 60, answer(201, { amount: 10 }))).result).toBe(
     "skip",

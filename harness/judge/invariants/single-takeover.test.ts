@@ -61,7 +61,7 @@ test("one response in two spellings is one response", () => {
   expect(check(takeover().attempt(elsewhere, 151, 171, respelled(spelled)))).toEqual({ result: "pass", checked: 1 });
 });
 
-test("two responses that are not marked are a violation, where this target marks its replays", () => {
+test("two responses that are not marked are a violation, where this service marks its replays", () => {
   const twice = () => takeover().attempt(elsewhere, 151, 171, taken);
   expect(check(twice())).toMatchObject({ violations: [{ attempts: ["a3", "a4"] }] });
   const never = new HistorySketch()

@@ -1,4 +1,4 @@
-/** Reads the sums of all stores, and counts the calls that the stand-ins have executed. */
+/** Reads the sums of all stores, and counts the calls that the mocks have executed. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { RecentMap } from "../../core/recent-map.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
@@ -8,14 +8,14 @@ import { type OpenedStores, openStores } from "../../runner/trials/checkpoints/o
 import { PostgresGroups } from "./postgres-groups.ts";
 import { addTable, growth, type RowGroup, type Site, type Sums } from "./sums.ts";
 
-/** The stand-ins keep their responses and objects for this long, so that the memory stays flat. */
+/** The mocks keep their responses and objects for this long, so that the memory stays flat. */
 const REMEMBERED_MS = 120_000;
 const FORGET_EVERY_MS = 5_000;
 /** The keys alone are kept for longer. */
 const KEYS_MAX = 20_000;
 const LOOK_MS = 100;
 
-/** A stand-in that can be restored keeps every call, and a restorable broker every message. */
+/** A mock that can be restored keeps every call, and a restorable broker every message. */
 export function withoutStandIns(stage: Stage): Stage {
   const { dependencies: _, ...running } = stage.running;
   return { ...stage, running: { ...running, processor: null, broker: null } };
@@ -51,7 +51,7 @@ export class SumReader implements AsyncDisposable {
     this.#timer = setInterval(forget, FORGET_EVERY_MS).unref();
   }
 
-  /** The calls that no stand-in has served, in sentences. */
+  /** The calls that no mock has served, in sentences. */
   get refusals(): readonly string[] {
     return [...this.#refusals];
   }
@@ -102,10 +102,10 @@ export class SumReader implements AsyncDisposable {
     await Promise.allSettled(all.map((one) => one[Symbol.asyncDispose]()));
   }
 
-  /** A stand-in executes a call again if it has forgotten the key, or if the target file does not declare it. */
+  /** A mock executes a call again if it has forgotten the key, or if the target file does not declare it. */
   #count(call: SeenCall): void {
     const [name, key] = [siteOf(call), call.key ?? call.undeclaredKey];
-    if (call.result === "undeclared") this.#refusals.add(`the stand-in refused ${name}: add \`${routeLine(call)}\``);
+    if (call.result === "undeclared") this.#refusals.add(`the mock refused ${name}: add \`${routeLine(call)}\``);
     if (call.result !== "executed" || call.noun === null || (key && this.#keys.get(`${name} ${key}`))) return;
     if (key) this.#keys.set(`${name} ${key}`, true);
     this.sites.set(name, { name, kind: "calls", place: name, dependency: call.dependency });

@@ -27,7 +27,7 @@ export async function untilIdle(load: PacedLoad, usualMs = Infinity, onDown?: (d
   await clients.settled();
   const endAt = performance.now() + IDLE_WITHIN_MS;
   const limitMs = Math.max(latencyLimitOf(plan.thresholds) / 1000, 3 * usualMs);
-  let idle: Idle = { marker: null, latencyMs: 0, down: "the target has no replica" };
+  let idle: Idle = { marker: null, latencyMs: 0, down: "the service has no replica" };
   for (const { number } of load.replicas) {
     for (;;) {
       if (signal.aborted) return { marker: null, latencyMs: 0, down: "the load has ended" };

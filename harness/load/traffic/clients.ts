@@ -25,7 +25,7 @@ export const BACKOFF_MS = 200;
 const LATE_MS_MAX = 1_000;
 /** A client that is told to wait for longer gives up. */
 export const RETRY_AFTER_MS_MAX = 5_000;
-/** The stand-in may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
+/** The mock may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
 const PAYABLE_MICROS = 100_000_000;
 
 export class Clients {

@@ -15,7 +15,7 @@ export interface GroupObject {
   callerHeaders(): Headers;
 }
 
-/** Call it before the leading member is sent. Stripe's stand-in then knows the object that this member announces. */
+/** Call it before the leading member is sent. Stripe's mock then knows the object that this member announces. */
 export function memberFollowUps(stage: Stage, group: LoadGroup, object: GroupObject): readonly FollowUp[] {
   // The members remember each object, so every operation gets members of its own.
   const members = membersOf({ ...stage, target: group.target }, group.members, group.kind);

@@ -99,7 +99,7 @@ export class OwnRequests {
         const response = await sendStep(url, request, options);
         if (followUps === null || response.kind !== "responded" || !isDone(response)) return response;
         if (await followUps.afterStep({ cookies, request, response })) return response;
-        throw new Failure("not-ready", `${place}: the target did not acknowledge Stripe's events after a step`);
+        throw new Failure("not-ready", `${place}: the service did not acknowledge Stripe's events after a step`);
       },
     });
     return this.#values;

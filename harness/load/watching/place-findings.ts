@@ -61,7 +61,7 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
   const { count } = decision.account.evidence;
   if (retentionMs !== "undocumented" && at >= conservation.interruptedAt + retentionMs * 1000) {
     return gapOf(
-      `${surplusText(balance)}. A request may have waited in the service for longer than the retention of ${retentionMs} ms. Start the target with a longer retention (\`load.env\`), and name it in \`load.retentionMs\``,
+      `${surplusText(balance)}. A request may have waited in the service for longer than the retention of ${retentionMs} ms. Start the service with a longer retention (\`load.env\`), and name it in \`load.retentionMs\``,
     );
   }
   return facts.isLimited || count === 0 ? { ...NO_FINDINGS, limited: count } : violationOf(decision);

@@ -146,7 +146,7 @@ export class StreamedCalls implements AttemptListener {
     if (isOfSetup && this.#awaited.get(siteOf(call)) !== false) return;
     const calls = this.#tied.get(window) ?? [];
     this.#tied.set(window, calls);
-    // The stand-in forgets its keys sooner than a provider does.
+    // The mock forgets its keys sooner than a provider does.
     const isForgotten = first?.owner === tie.owner && call.result === "executed" && hasExecuted(calls, call, clean);
     const sharedWith = first !== undefined && first.owner !== tie.owner ? first.owner : null;
     calls.push(

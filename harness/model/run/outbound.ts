@@ -260,7 +260,7 @@ export function routeLine({ dependency, route, parameter }: Route & Pick<Outboun
 }
 
 export function unmodelledText(call: Route, parameter: string): string {
-  return `Idemproof does not model the parameter ${parameter} of ${siteOf(call)}, so the stand-in refused the call. The service is not to blame for errors that follow`;
+  return `Idemproof does not model the parameter ${parameter} of ${siteOf(call)}, so the mock refused the call. The service is not to blame for errors that follow`;
 }
 
 /** Only the user knows what a call to an API without a preset does. */

@@ -80,13 +80,13 @@ export const REPEATS_MS = 120_000;
 
 // Leases, retention, and clocks
 
-/** The target measures a lease with its own clock, so the lease may end this much later. */
+/** The service measures a lease with its own clock, so the lease may end this much later. */
 export const LEASE_MARGIN_MS = 1_000;
 /** A key may stay unresolved for this long after its lease, because a takeover needs time too. */
 export const RESOLVE_MARGIN_MS = 3_000;
 /** A request needs this long to reach its key, so clients stop retrying this long before the retention ends. */
 export const LOOK_UP_MS = 100;
-/** A key may outlive its retention by this much, because the target has its own clock and cleans up at intervals. */
+/** A key may outlive its retention by this much, because the service has its own clock and cleans up at intervals. */
 export const AFTER_RETENTION_MS = 250;
 /** A request without a response may have reached its key after the retention if it ended in this last share of it, or in its last `UNANSWERED_WORK_MS`, whichever is shorter. */
 export const RETENTION_END_SHARE = 0.25;

@@ -74,19 +74,19 @@ const key = z
       ),
     maxLength: z
       .union([undocumented, z.int().min(1).meta({ title: "a number of characters" })])
-      .describe("The longest key that the target accepts"),
+      .describe("The longest key that the service accepts"),
     missing: z
       .union([undocumented, z.literal("executes"), answers])
-      .describe("The response to a request without a key. `executes`: the target executes it without protection"),
+      .describe("The response to a request without a key. `executes`: the service executes it without protection"),
     malformed: z
       .union([undocumented, answers])
       .describe("The response to a key that is empty, too long, or outside `key.format`"),
     caseSensitive: z
       .union([undocumented, z.literal(true)])
       .describe("`true`: keys that differ only in upper and lower case are two keys"),
-    format: z.enum(["visible-ascii", "uuid"]).describe("The keys that the target accepts. All others are malformed"),
+    format: z.enum(["visible-ascii", "uuid"]).describe("The keys that the service accepts. All others are malformed"),
   })
-  .describe("How a request carries its key, and which keys the target accepts.");
+  .describe("How a request carries its key, and which keys the service accepts.");
 
 const replay = z
   .strictObject({
@@ -110,7 +110,7 @@ const inFlight = z
     answers: z
       .union([undocumented, z.array(response).meta({ title: "a list of responses such as [409]" })])
       .describe(
-        "The response to a duplicate. For a status that can also be a final refusal, such as 400, name the error code too. `[]`: the target holds the duplicate back until the first response is there",
+        "The response to a duplicate. For a status that can also be a final refusal, such as 400, name the error code too. `[]`: the service holds the duplicate back until the first response is there",
       ),
     retryAfter: z.enum(["required", "optional"]).describe("Whether that response must say how long to wait"),
   })
@@ -123,7 +123,7 @@ const scope = z
     query: treatment.describe("The same key, used with another query"),
   })
   .describe(
-    "Whose key it is. `separate`: it is another key. `mismatch`: the target refuses it as a mismatch. `shared`: it is the same key. Of several values any is right.",
+    "Whose key it is. `separate`: it is another key. `mismatch`: the service refuses it as a mismatch. `shared`: it is the same key. Of several values any is right.",
   );
 
 const stored = z
@@ -144,7 +144,7 @@ const promises = {
   fingerprint: z
     .enum(["canonical", "raw", "none", "undocumented"])
     .describe(
-      "What the target compares when a key comes again. `canonical`: the meaning of the request, so that equal spellings match. `raw`: its bytes. `none`: nothing, only the key counts",
+      "What the service compares when a key comes again. `canonical`: the meaning of the request, so that equal spellings match. `raw`: its bytes. `none`: nothing, only the key counts",
     ),
   replay,
   inFlight,
@@ -167,7 +167,7 @@ const promises = {
         .meta({ title: "a list with any of new, refused, kept" }),
     ])
     .describe(
-      "What the key stands for after that. `new`: a new operation. `refused`: the target refuses the key. `kept`: the first operation still, until the target cleans it up",
+      "What the key stands for after that. `new`: a new operation. `refused`: the service refuses the key. `kept`: the first operation still, until the service cleans it up",
     ),
   leaseMs: milliseconds.describe(
     "How long a key stays in progress, at most, after its holder died or stood still. Then a retry takes it over",

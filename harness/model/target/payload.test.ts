@@ -184,7 +184,7 @@ test("a variation changes only its field, even if `outcome` does not name the fi
   expect(sent(operation, { kind: "changed", field: "/note", variation: "case" })).toContain('"FOR YOU"');
 });
 
-test("an escaped name reaches the target as it stands", () => {
+test("an escaped name reaches the service as it stands", () => {
   const operation = {
     request: { method: "POST", path: "/", body: { text: "$${operation} is ${operation}" } },
     success: [201],

@@ -36,7 +36,7 @@ test("the password of a basic authorization and every value of a cookie are secr
   );
 });
 
-test("passwords of databases and of the target's URLs are secrets", () => {
+test("passwords of databases and of the service's URLs are secrets", () => {
   const secrets = secretsWith(
     {},
     {
@@ -72,7 +72,7 @@ test("a body remains valid JSON when a number in it is a secret", () => {
   });
 });
 
-test("no file and no output of a run contains a caller's secret, even if the target repeats it everywhere", async () => {
+test("no file and no output of a run contains a caller's secret, even if the service repeats it everywhere", async () => {
   const secrets = ["alice-s3cret/+token", "bob-s3cret-token"];
   const callers = {
     alice: { headers: { authorization: `Bearer ${secrets[0]}` } },

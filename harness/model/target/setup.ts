@@ -47,7 +47,7 @@ export const setup = z
       follow: z
         .boolean()
         .optional()
-        .describe("Follows redirects to the target itself. Default: only if the step takes a `value` from the body"),
+        .describe("Follows redirects to the service itself. Default: only if the step takes a `value` from the body"),
     }),
   )
   .meta({ title: "a map of requests" });

@@ -8,11 +8,11 @@ import { condition, slow } from "./target-operation.ts";
 export const delivery = z.strictObject({
   webhook: text(/^POST \/[!-~]*$/, "POST and a path such as POST /hooks/payments")
     .optional()
-    .describe("Where the target receives the webhook"),
+    .describe("Where the service receives the webhook"),
   queue: text(/^[!-~]{1,255}$/, "the name of a queue such as orders")
     .optional()
     .describe(
-      "Instead of `webhook`: the queue from which the target takes the message. ${amqp} in `start.env` names the broker. The target makes the queue before it is ready",
+      "Instead of `webhook`: the queue from which the service takes the message. ${amqp} in `start.env` names the broker. The service makes the queue before it is ready",
     ),
   id: z
     .union([pointer, z.strictObject({ header: headerName.describe("The header that holds the id") })])

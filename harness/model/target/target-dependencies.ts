@@ -39,8 +39,8 @@ export const STRIPE_EVENTS = Object.entries({
 
 const webhook = z
   .strictObject({
-    route: text(/^POST \/[!-~]*$/, "POST and a path of the target, such as POST /webhooks/stripe").describe(
-      "Where the target receives Stripe's events",
+    route: text(/^POST \/[!-~]*$/, "POST and a path of the service, such as POST /webhooks/stripe").describe(
+      "Where the service receives Stripe's events",
     ),
     secret: z.string().min(1).describe("The signing secret of that endpoint. It appears in no output"),
     events: z
@@ -51,7 +51,7 @@ const webhook = z
     customerPays: z
       .boolean()
       .default(true)
-      .describe("`false`: no customer pays the Checkout Sessions and payment intents that the target creates"),
+      .describe("`false`: no customer pays the Checkout Sessions and payment intents that the service creates"),
     return: z
       .strictObject({
         method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("GET").describe("The method of the request"),
@@ -66,7 +66,7 @@ const webhook = z
   .meta({ title: "a map with route and secret" });
 
 const dependency = z.strictObject({
-  preset: z.enum(PRESET_IDS).optional().describe("A stand-in that Idemproof ships"),
+  preset: z.enum(PRESET_IDS).optional().describe("A mock that Idemproof ships"),
   respond: z
     .record(route, response)
     .meta({ title: "a map of routes" })
@@ -98,7 +98,7 @@ const dependency = z.strictObject({
     ),
   host: text(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "a host name such as api.stripe.com, without scheme or port")
     .optional()
-    .describe("For an SDK with a fixed address: calls to this host reach the stand-in through `HTTPS_PROXY`"),
+    .describe("For an SDK with a fixed address: calls to this host reach the mock through `HTTPS_PROXY`"),
   safe: z
     .array(route)
     .default([])
@@ -132,11 +132,11 @@ const dependency = z.strictObject({
     .describe("For the preset stripe: parameters that it does not model, and may ignore. It refuses any other"),
   webhook: webhook
     .optional()
-    .describe("For the preset stripe: it sends signed events for its objects to this endpoint of the target"),
+    .describe("For the preset stripe: it sends signed events for its objects to this endpoint of the service"),
   starttls: z
     .boolean()
     .optional()
-    .describe("For the preset smtp. `true`: it offers STARTTLS, and the target's processes trust its certificate"),
+    .describe("For the preset smtp. `true`: it offers STARTTLS, and the service's processes trust its certificate"),
 });
 
 export const dependencies = z.record(z.string(), dependency).meta({ title: "a map of dependencies" });

@@ -14,7 +14,7 @@ export const variation = z
 
 export const condition = z.strictObject({
   headers: headers.describe(
-    "Request headers that ask the target for this behaviour. The target must not fingerprint them",
+    "Request headers that ask the service for this behaviour. The service must not fingerprint them",
   ),
 });
 export const slow = condition.extend({
@@ -82,7 +82,7 @@ const operationKeys = z.strictObject({
     .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })
     .default([])
     .describe(
-      "Fields that the target must fingerprint: a list of JSON pointers, or a map from each pointer to another valid value. XML and other text have patterns instead, such as `<amount>(.*?)</amount>`",
+      "Fields that the service must fingerprint: a list of JSON pointers, or a map from each pointer to another valid value. XML and other text have patterns instead, such as `<amount>(.*?)</amount>`",
     ),
   equal: z.array(variation).default([]).describe("Other spellings of the body that mean the same request"),
   different: z
@@ -90,7 +90,7 @@ const operationKeys = z.strictObject({
     .meta({ title: "a list of pairs" })
     .default([])
     .describe("Pairs of bodies that look alike but mean two different requests"),
-  invalid: variation.optional().describe("A body that the target must refuse as invalid"),
+  invalid: variation.optional().describe("A body that the service must refuse as invalid"),
   invalidStatus: statuses
     .default([400, 422])
     .describe("The statuses of that refusal, each with or without an error code"),
@@ -118,11 +118,11 @@ const operationKeys = z.strictObject({
       phases: z
         .array(text(/^[a-z][a-z-]*$/, "a phase such as claimed"))
         .min(1)
-        .describe("The phases at which the target asks, in the order of an operation"),
+        .describe("The phases at which the service asks, in the order of an operation"),
     })
     .optional()
     .describe(
-      "For targets that cooperate: at certain phases of an operation the target asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
+      "For targets that cooperate: at certain phases of an operation the service asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
     ),
   sign: signSchema.optional().describe("How each request is signed, for targets that verify it"),
   baseline: z

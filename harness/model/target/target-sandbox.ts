@@ -37,7 +37,7 @@ export const sandbox = z.union([
       .array(entry)
       .default([])
       .describe(
-        "What else the target may use: addresses such as `localhost:9080`, `api.example.com:443`, or `*:443`, URLs, and the paths of Unix sockets, files, or folders. The service changes the originals of these paths",
+        "What else the service may use: addresses such as `localhost:9080`, `api.example.com:443`, or `*:443`, URLs, and the paths of Unix sockets, files, or folders. The service changes the originals of these paths",
       ),
     link: paths.describe(
       "Large files or folders that the run's copy of the project leaves out. The service reads them through a link, and cannot change them",

@@ -64,7 +64,7 @@ export const start = z.strictObject({
   command: command
     .optional()
     .describe("The command that runs one replica in the foreground. Needed unless there is `compose`"),
-  compose: compose.optional().describe("Instead of `command`: start the target and its stores from a compose file"),
+  compose: compose.optional().describe("Instead of `command`: start the service and its stores from a compose file"),
   env: variables
     .default({})
     .describe(
@@ -75,13 +75,13 @@ export const start = z.strictObject({
     .meta({ title: "a map of commands" })
     .default({})
     .describe(
-      "Other processes of the target, such as a worker: a map from names to commands. One of each runs, and it is started again if it ends",
+      "Other processes of the service, such as a worker: a map from names to commands. One of each runs, and it is started again if it ends",
     ),
   redeploy: z
     .strictObject({ env: variables.describe("The variables of the other version") })
     .optional()
     .describe(
-      "Variables in addition to `env` that turn a replica into another version of the target, such as one with another fingerprint algorithm. Both versions must honour each other's keys",
+      "Variables in addition to `env` that turn a replica into another version of the service, such as one with another fingerprint algorithm. Both versions must honour each other's keys",
     ),
   baseline: z
     .strictObject({
@@ -97,11 +97,11 @@ export const start = z.strictObject({
     .min(1)
     .max(16)
     .default(2)
-    .describe("How many processes serve the target. A single process would hide races between processes"),
+    .describe("How many processes serve the service. A single process would hide races between processes"),
   ready: route
     .optional()
     .describe(
-      "A replica is ready when it responds to this request with a 2xx. A target that only takes messages from queues can do without: it is ready when it consumes",
+      "A replica is ready when it responds to this request with a 2xx. A service that only takes messages from queues can do without: it is ready when it consumes",
     ),
   readyStatus: z
     .int()

@@ -34,14 +34,14 @@ export const targetSchema = z
     name: text(
       /^[A-Za-z0-9][A-Za-z0-9._-]*$/,
       "a name of ASCII letters, digits, dots, dashes and underscores",
-    ).describe("The target's name in reports"),
+    ).describe("The service's name in reports"),
     versions: z
       .record(z.string().min(1), z.string().min(1))
       .optional()
       .describe('The exact versions under test, such as `{ idemkit: "1.0.2" }`. `idemproof matrix` shows them'),
     start: start
       .optional()
-      .describe("How Idemproof starts the target. Leave this out if the target is already running at `urls`"),
+      .describe("How Idemproof starts the service. Leave this out if the service is already running at `urls`"),
     processor: z
       .strictObject({
         honoursKeys: z
@@ -50,27 +50,27 @@ export const targetSchema = z
           .describe("`false`: the processor ignores idempotency keys and executes every call"),
       })
       .optional()
-      .describe("How Idemproof's payment processor treats the target's calls"),
+      .describe("How Idemproof's payment processor treats the service's calls"),
     dependencies: dependencies
       .optional()
       .describe(
-        "Services that the target calls, each under a name that you choose. Idemproof stands in for them at ${dependency.NAME}, and their calls are effects",
+        "Services that the service calls, each under a name that you choose. Idemproof stands in for them at ${dependency.NAME}, and their calls are effects",
       ),
     urls: z
       .array(url)
       .min(1)
       .optional()
-      .describe("For a target that is already running, instead of `start`: one URL for each replica"),
+      .describe("For a service that is already running, instead of `start`: one URL for each replica"),
     http2: z
       .union([z.literal("${http2Port}"), z.array(url).min(1)])
       .optional()
       .describe(
-        "Where the target speaks HTTP/2 with prior knowledge: ${http2Port} for a target that Idemproof starts, or else URLs (http: h2c, https: TLS)",
+        "Where the service speaks HTTP/2 with prior knowledge: ${http2Port} for a service that Idemproof starts, or else URLs (http: h2c, https: TLS)",
       ),
     arrival: z
       .strictObject({
         header: z.string().describe("The header with the time at which the request arrived"),
-        answered: z.string().optional().describe("The header with the time at which the target responded"),
+        answered: z.string().optional().describe("The header with the time at which the service responded"),
       })
       .optional()
       .describe(
@@ -100,7 +100,7 @@ export const targetSchema = z
       .meta({ propertyNames: { type: "string", ...operationName }, minProperties: 1 })
       .optional()
       .describe(
-        "Webhooks and messages that the target receives, beside `operations` or instead of them. Each message must take effect once",
+        "Webhooks and messages that the service receives, beside `operations` or instead of them. Each message must take effect once",
       ),
     related: z
       .record(z.string(), group)
@@ -120,13 +120,13 @@ export const targetSchema = z
       ),
     contract: contractOverridesSchema
       .default({ extends: "strict" })
-      .describe("What the target promises about its keys: a published profile, and the promises that differ from it"),
+      .describe("What the service promises about its keys: a published profile, and the promises that differ from it"),
     explore: z
       .strictObject({
         env: variables.describe("Variables in addition to `start.env`, such as no timers and no artificial work"),
       })
       .optional()
-      .describe("How Idemproof starts the target for `explore`, which runs every interleaving of its SQL statements"),
+      .describe("How Idemproof starts the service for `explore`, which runs every interleaving of its SQL statements"),
     load: z
       .strictObject({
         env: variables.optional().describe("Variables in addition to `start.env`, such as the retention of production"),
@@ -134,7 +134,7 @@ export const targetSchema = z
       })
       .optional()
       .describe(
-        "How to start the target for `load`. An overloaded service can keep a request in its queue for longer than a short retention",
+        "How to start the service for `load`. An overloaded service can keep a request in its queue for longer than a short retention",
       ),
     redact: z
       .array(field)

@@ -56,7 +56,7 @@ test("a violation that does not fail the run is advice", () => {
   expect(cellsOf(lowered)["at-most-one-effect"]).toMatchObject({ state: "advice" });
 });
 
-test.each([once, twice])("a run whose environment failed neither clears nor accuses the target (%#)", (sketch) => {
+test.each([once, twice])("a run whose environment failed neither clears nor accuses the service (%#)", (sketch) => {
   const cells = cellsOf(sketch(), (event) => (event.type === "ended" ? { ...event, ending: "failed" } : event));
   expect(cells["twice"]).toMatchObject({ state: "inconclusive" });
 });

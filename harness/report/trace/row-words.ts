@@ -213,7 +213,7 @@ const CALL_RESULTS: Readonly<Record<OutboundResult, string>> = {
 };
 
 function callResult({ route, result, id, response: status, says = {} }: TracedCall): string {
-  // The statuses of the stand-in are those of HTTP, and a mail server sends others.
+  // The statuses of the mock are those of HTTP, and a mail server sends others.
   const isMail = !route.includes("/") && /^\d+$/.test(status ?? "");
   const response = isMail ? (status?.startsWith("2") ? undefined : "an error") : status;
   const effect = `${CALL_RESULTS[result]}${id !== undefined && result === "executed" ? ` (${cut(id)})` : ""}`;

@@ -37,7 +37,7 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
       return {
         contract: bare,
         notes: [
-          `deviation from ${contract.title}: the target refuses a key in quotes (${got}) and accepts it without them, so the run sent bare keys; if this is intended, set \`${line}\``,
+          `deviation from ${contract.title}: the service refuses a key in quotes (${got}) and accepts it without them, so the run sent bare keys; if this is intended, set \`${line}\``,
         ],
       };
     }

@@ -67,7 +67,7 @@ async function sample(stage: Stage, builder: AttemptBuilder, one: Sample): Promi
     throw compensatedProblem(
       stage,
       one.endpoint,
-      "needs `dependencies`: Idemproof sees a charge and its refund only at a stand-in",
+      "needs `dependencies`: Idemproof sees a charge and its refund only at a mock",
     );
   const { late, faults, log } = dependencies;
   const { signal } = stage;

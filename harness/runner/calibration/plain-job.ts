@@ -23,5 +23,5 @@ function problemOf({ path, sight, pending: { follow: place, final, withinMs } }:
     return `${found}: check that a worker runs, and \`pending.final.values\` and \`pending.withinMs\``;
   if (sight.ending === "unknown")
     return `${found}: check \`pending.final.pointer\`, and that the caller may read the job`;
-  return `${found}: check \`pending.follow\` and \`pending.path\`. Idemproof ignores the host of a job's URL and polls only the target`;
+  return `${found}: check \`pending.follow\` and \`pending.path\`. Idemproof ignores the host of a job's URL and polls only the service`;
 }

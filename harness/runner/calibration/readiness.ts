@@ -282,10 +282,10 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
   if (outcome.kind === "refused" && /certificate|SELF_SIGNED|ISSUER|LEAF_SIGNATURE/i.test(outcome.reason)) {
     return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";
   }
-  if (stage.target.file.start === undefined) return "is the target running there?";
+  if (stage.target.file.start === undefined) return "is the service running there?";
   // The connections of a process close a moment before its exit is reported.
   await sleep(END_KNOWN_MS, undefined, { signal: stage.signal });
-  return stage.running.ended() ?? "the target's output is in the folder logs of the report directory";
+  return stage.running.ended() ?? "the service's output is in the folder logs of the report directory";
 }
 
 async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
@@ -325,7 +325,7 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
   const part = states.length === 0 && last.failure === null ? await stage.groundTruth.storedPartOf(key) : null;
   if (part !== null) {
     return [
-      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the target treats two keys that share this part as the same key. Key records are not compared`,
+      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the service treats two keys that share this part as the same key. Key records are not compared`,
     ];
   }
   const found =

@@ -206,7 +206,7 @@ export class PlacedFault {
     const sources = [failpoints, isInWork ? null : statements, dependencies?.faults ?? null].filter(
       (one) => one !== null,
     );
-    if (sources.length === 0 && !isInWork) throw new Failure("usage", "the target has no failpoints");
+    if (sources.length === 0 && !isInWork) throw new Failure("usage", "the service has no failpoints");
     if (!this.#options.mayMiss) {
       this.#record("armed");
       this.#chance = new FaultChance(stage, scenario, at, namesOf(operation));

@@ -71,7 +71,7 @@ export class InterleavingCoverage {
     }
     return this.#hasHeld
       ? null
-      : "no statement reached the store proxy; the target must use the URL that start.env gives it";
+      : "no statement reached the store proxy; the service must use the URL that start.env gives it";
   }
 
   #wholesIn({ whole, statement: { calls = [], writes }, database }: TimedStep): readonly string[] {

@@ -1,4 +1,4 @@
-/** Tells the stand-ins of dependencies which request is in flight, so that they can tie calls to it. */
+/** Tells the mocks of dependencies which request is in flight, so that they can tie calls to it. */
 import type { Landing } from "../../environment/dependencies/owners.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";

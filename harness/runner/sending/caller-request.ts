@@ -17,7 +17,7 @@ import { lowerCased } from "./attempt-headers.ts";
 const TRIES = 4;
 /** How many times a request waits for a rate limit and is sent again. */
 const THROTTLED_TRIES = 30;
-const REDIRECT_FIX = ". It redirects: `follow: true` follows a redirect to the target itself";
+const REDIRECT_FIX = ". It redirects: `follow: true` follows a redirect to the service itself";
 
 export interface AskOptions {
   readonly url: URL | undefined;
@@ -63,7 +63,7 @@ export async function ask(
   send = sendOnce,
 ): Promise<Responded> {
   const { url, timeoutMs, signal, secrets, accepts = isOk } = options;
-  if (url === undefined) throw new Error("the target has no URL");
+  if (url === undefined) throw new Error("the service has no URL");
   for (let tries = 1; ; tries += 1) {
     const outcome = await send(url, request, { timeoutMs, signal });
     const isResponse = outcome.kind === "responded";

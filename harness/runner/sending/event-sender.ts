@@ -27,7 +27,7 @@ export class EventSender {
 
   async send(event: StripeEvent, replica = 0): Promise<void> {
     const url = this.#urls[replica % this.#urls.length];
-    if (url === undefined) throw new Error("the target has no URL");
+    if (url === undefined) throw new Error("the service has no URL");
     const outcome = await sendOnce(url, event.request(), this.#options);
     if (outcome.kind === "responded" && outcome.status < 300) this.#refused.delete(event.id);
     else this.#refused.set(event.id, { event, outcome });

@@ -14,7 +14,7 @@ const READY_TIMEOUTS = 3;
 /** Unless `ready` fails too, this many further attempts, one after another, must get no response. */
 const CHANCES = 2;
 
-const SILENT = "the target no longer responds: the last attempts in a row got no response";
+const SILENT = "the service no longer responds: the last attempts in a row got no response";
 
 export class Liveness {
   readonly #stage: Stage;

@@ -30,7 +30,7 @@ function send(
     );
   }
   const url = running.urls[attempt.replica];
-  if (url === undefined) throw new Failure("usage", "the target has no URL");
+  if (url === undefined) throw new Failure("usage", "the service has no URL");
   return sessions.send(attempt.caller, url, request, { timeoutMs, signal });
 }
 
@@ -40,7 +40,7 @@ export function placeOf({ running }: Sender, { attempt, request, isMessage }: Bu
 }
 
 export function brokerOf({ broker }: Stage["running"]): NonNullable<Stage["running"]["broker"]> {
-  if (broker === null) throw new Failure("usage", "the target takes messages from a queue, and has no ${amqp}");
+  if (broker === null) throw new Failure("usage", "the service takes messages from a queue, and has no ${amqp}");
   return broker;
 }
 
@@ -50,6 +50,6 @@ export function commandWay(
   { path }: HttpRequest,
   replica: number,
 ): Pick<BurstRequest, "open"> {
-  if (commands === undefined) throw new Failure("usage", "the target has a command, and no `start`");
+  if (commands === undefined) throw new Failure("usage", "the service has a command, and no `start`");
   return { open: ({ timeoutMs }) => commands.exchange(path, replica, timeoutMs) };
 }

@@ -1,4 +1,4 @@
-/** Notes the calls at the stand-ins, with their payloads and with what the service got back. */
+/** Notes the calls at the mocks, with their payloads and with what the service got back. */
 import { unescape as decoded } from "node:querystring";
 import type { CallTap, ServedCall } from "../../environment/dependencies/call-tap.ts";
 import { unpacked } from "../../environment/processor/keyed-request.ts";

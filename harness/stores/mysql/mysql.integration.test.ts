@@ -86,7 +86,7 @@ test("a target that names MySQL is skipped with a clear reason if none is instal
     { env: { PATH: "" } },
   );
   expect(stderr).toContain(
-    "idemproof: skipped: the target needs MySQL, and none was found: give its URL in IDEMPROOF_MYSQL_URL, install a server (Debian: apt-get install mariadb-server), or pull the image mariadb:11 for a running Docker engine",
+    "idemproof: skipped: the service needs MySQL, and none was found: give its URL in IDEMPROOF_MYSQL_URL, install a server (Debian: apt-get install mariadb-server), or pull the image mariadb:11 for a running Docker engine",
   );
   expect(code).toBe(3);
 });

@@ -61,7 +61,7 @@ async function containerStarter(reaper: Reaper, logs: string, log: string, optio
   }
   throw new Failure(
     "unavailable",
-    `the target needs MySQL, and none was found: give its URL in ${VARIABLE}, install a server (Debian: apt-get install mariadb-server), or pull the image ${IMAGE} for a running Docker engine`,
+    `the service needs MySQL, and none was found: give its URL in ${VARIABLE}, install a server (Debian: apt-get install mariadb-server), or pull the image ${IMAGE} for a running Docker engine`,
   );
 }
 

@@ -125,7 +125,7 @@ async function changeTable(session: PostgresSession, statements: string): Promis
     const sqlState = sqlStateOf(error);
     if (sqlState === UNDEFINED_TABLE) return;
     if (sqlState !== LOCK_NOT_AVAILABLE) throw error;
-    const message = `a transaction of the target has held a table for ${LOCK_MS} ms, while no request was in flight; it was not ended`;
+    const message = `a transaction of the service has held a table for ${LOCK_MS} ms, while no request was in flight; it was not ended`;
     throw new Failure("target-lost", message, { cause: error });
   }
 }

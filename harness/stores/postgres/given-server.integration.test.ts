@@ -45,7 +45,7 @@ function monitoring(url: string): Promise<PostgresSession> {
   return PostgresSession.open(url.replace("owner@", "postgres@"), { name: "monitoring" });
 }
 
-test("a fault ends the target's sessions and leaves a superuser's monitoring alone", async () => {
+test("a fault ends the service's sessions and leaves a superuser's monitoring alone", async () => {
   await using one = new Reaper();
   const { url } = await onServer(server, one);
   await using watching = await monitoring(url);

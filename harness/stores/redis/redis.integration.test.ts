@@ -91,7 +91,7 @@ describe.concurrent("a target that names Redis", () => {
   test("is skipped with a clear reason if no Redis is installed", async () => {
     const { code, stderr } = await runWithRedis("absent", { PATH: "" });
     expect(stderr).toContain(
-      "idemproof: skipped: the target needs Redis, and none was found: give its URL in IDEMPROOF_REDIS_URL, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image redis:7-alpine for a running Docker engine",
+      "idemproof: skipped: the service needs Redis, and none was found: give its URL in IDEMPROOF_REDIS_URL, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image redis:7-alpine for a running Docker engine",
     );
     expect(stderr).not.toMatch(/^\s+at /m);
     expect(code).toBe(3);

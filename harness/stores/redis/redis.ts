@@ -99,7 +99,7 @@ async function startContainer(
   if ((await outputOf("docker", ["image", "inspect", IMAGE])) === null) {
     throw new Failure(
       "unavailable",
-      `the target needs Redis, and none was found: give its URL in ${VARIABLE}, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image ${IMAGE} for a running Docker engine`,
+      `the service needs Redis, and none was found: give its URL in ${VARIABLE}, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image ${IMAGE} for a running Docker engine`,
     );
   }
   const common = commonOptions(logs, options);

@@ -13,7 +13,7 @@ export async function readSqlite(
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<readonly Reading[]> {
-  if (!existsSync(path)) throw new Error(`found no file ${path}, expected the target's SQLite database: check \`on\``);
+  if (!existsSync(path)) throw new Error(`found no file ${path}, expected the service's SQLite database: check \`on\``);
   const result = await resultOf({ path, queries, timeoutMs }, signal);
   if ("readings" in result) return result.readings;
   throw new QueryFailed(result.index, result.error);

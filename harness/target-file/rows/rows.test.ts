@@ -24,7 +24,7 @@ function targetWith(content: string | Buffer, request: object = { body: BODY }, 
 /** The operation as each row makes it. */
 function operationsOf(...given: Parameters<typeof targetWith>) {
   const { file, rows } = targetWith(...given);
-  if (rows === undefined) return expect.fail("the target has no rows");
+  if (rows === undefined) return expect.fail("the service has no rows");
   return Array.from({ length: rows.count }, (_, row) => withRow(file, rows, row).operations["order"] ?? expect.fail());
 }
 

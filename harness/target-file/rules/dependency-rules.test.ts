@@ -31,7 +31,7 @@ test("a part of its address, or a host, is enough to use a dependency", () => {
   expect(Object.keys(file.dependencies ?? {})).toEqual(["smtp", "stripe"]);
 });
 
-test("the port of `forward` can be shared with a server of the target, and its host is still checked", () => {
+test("the port of `forward` can be shared with a server of the service, and its host is still checked", () => {
   const env = { STOCK: "${dependency.stock}", MOCK_PORT: "${sharedPort.mock}" };
   const file = fileWithDependencies({ stock: { forward: "http://stock.invalid:${sharedPort.mock}/v1" } }, env);
   expect(() => checkHosts(file, [])).toThrow("--allow-host stock.invalid");

@@ -21,7 +21,7 @@ export function dependencyRules(file: Json): readonly Mistake[] {
   const entries = Object.entries(mapIn(file, ["dependencies"]));
   if (entries.length > 0 && file["start"] === undefined) {
     const problem =
-      "found `dependencies` without `start`, expected both: only a target that Idemproof starts can call them";
+      "found `dependencies` without `start`, expected both: only a service that Idemproof starts can call them";
     return [{ path: ["dependencies"], isName: true, problem }];
   }
   const used = withoutParts(startTexts(file).flatMap(({ text }) => namesIn(text)));

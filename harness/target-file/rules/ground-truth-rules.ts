@@ -32,8 +32,8 @@ function environmentDatabase(file: Json): readonly Mistake[] {
   if (usesCompose(file)) return [];
   const problemOf = (name: string): string =>
     isMap(file["start"])
-      ? `found ${name}, a database that Idemproof starts, expected \${${name}} in start.env or start.command too, so that the target uses it`
-      : `found ${name}, a database that Idemproof starts, expected a ${kindOf(name)}:// URL: Idemproof does not start this target`;
+      ? `found ${name}, a database that Idemproof starts, expected \${${name}} in start.env or start.command too, so that the service uses it`
+      : `found ${name}, a database that Idemproof starts, expected a ${kindOf(name)}:// URL: Idemproof does not start this service`;
   const given = namesGivenToReplicas(file);
   const rules = Object.keys(mapIn(file, ["rules"])).map((name) => ["rules", name]);
   return [["effects"], ["totals"], ["records"], ["tables"], ...rules].flatMap((source) => {

@@ -84,6 +84,6 @@ function loginAddress(file: Json, caller: Path): readonly Mistake[] {
   if (!isMap(request) || "path" in request !== "url" in request) return [];
   const found = "path" in request ? "path and url" : "no path";
   return [
-    { path, isName: true, problem: `found ${found}, expected a path of the target, or the url of another server` },
+    { path, isName: true, problem: `found ${found}, expected a path of the service, or the url of another server` },
   ];
 }

@@ -27,7 +27,7 @@ function startOrUrls(file: Json): readonly Mistake[] {
   const isMisspelt = Object.keys(file).some((name) => nearestName(name, ["start", "urls"]) !== undefined);
   if (start === undefined && isMisspelt) return [];
   const amount = start === undefined ? "neither `start` nor `urls`" : "both `start` and `urls`";
-  const expected = "`start` (Idemproof starts the target) or `urls` (it is already running)";
+  const expected = "`start` (Idemproof starts the service) or `urls` (it is already running)";
   return [{ path: start === undefined ? [] : ["urls"], problem: `found ${amount}, expected ${expected}` }];
 }
 
@@ -59,11 +59,11 @@ function http2Port(file: Json): readonly Mistake[] {
   const isOurs = http2 === "${http2Port}";
   const problemIs = (problem: string): readonly Mistake[] => [{ path: ["http2"], problem }];
   if (!isMap(file["start"])) {
-    return isOurs ? problemIs("found ${http2Port}, expected URLs: Idemproof does not start this target") : [];
+    return isOurs ? problemIs("found ${http2Port}, expected URLs: Idemproof does not start this service") : [];
   }
-  if (!isOurs) return problemIs(`found ${found(http2)}, expected \${http2Port}: Idemproof starts this target`);
+  if (!isOurs) return problemIs(`found ${found(http2)}, expected \${http2Port}: Idemproof starts this service`);
   if (namesGivenToReplicas(file).has("http2Port")) return [];
   return problemIs(
-    "found no ${http2Port} in start.env or start.command, expected it there: the target must listen on that port too",
+    "found no ${http2Port} in start.env or start.command, expected it there: the service must listen on that port too",
   );
 }

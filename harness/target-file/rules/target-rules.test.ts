@@ -5,12 +5,12 @@ test.each<[string, ChangedLines, string]>([
   [
     "neither `start` nor `urls`",
     { start: "", effects: "" },
-    "1:1: found neither `start` nor `urls`, expected `start` (Idemproof starts the target) or `urls` (it is already running)",
+    "1:1: found neither `start` nor `urls`, expected `start` (Idemproof starts the service) or `urls` (it is already running)",
   ],
   [
     "both `start` and `urls`",
     { rest: "urls: [http://localhost]" },
-    "8:7: urls: found both `start` and `urls`, expected `start` (Idemproof starts the target) or `urls` (it is already running)",
+    "8:7: urls: found both `start` and `urls`, expected `start` (Idemproof starts the service) or `urls` (it is already running)",
   ],
   [
     "a file without operations",
@@ -35,22 +35,22 @@ test.each<[string, ChangedLines, string]>([
   [
     "a target that does not learn Idemproof's database",
     { start: "start: { command: 'run ${port}', ready: GET / }" },
-    "7:57: effects.on: found postgres, a database that Idemproof starts, expected ${postgres} in start.env or start.command too, so that the target uses it",
+    "7:57: effects.on: found postgres, a database that Idemproof starts, expected ${postgres} in start.env or start.command too, so that the service uses it",
   ],
   [
-    "Idemproof's database for a target that is already running",
+    "Idemproof's database for a service that is already running",
     { start: "urls: [http://localhost]" },
-    "7:57: effects.on: found postgres, a database that Idemproof starts, expected a postgres:// URL: Idemproof does not start this target",
+    "7:57: effects.on: found postgres, a database that Idemproof starts, expected a postgres:// URL: Idemproof does not start this service",
   ],
   [
-    "the lab's second port for a target that is already running",
+    "the lab's second port for a service that is already running",
     { start: "urls: [http://localhost]", effects: 'http2: "${http2Port}"' },
-    "7:8: http2: found ${http2Port}, expected URLs: Idemproof does not start this target",
+    "7:8: http2: found ${http2Port}, expected URLs: Idemproof does not start this service",
   ],
   [
-    "a second port that the target does not learn",
+    "a second port that the service does not learn",
     { rest: 'http2: "${http2Port}"' },
-    "8:8: http2: found no ${http2Port} in start.env or start.command, expected it there: the target must listen on that port too",
+    "8:8: http2: found no ${http2Port} in start.env or start.command, expected it there: the service must listen on that port too",
   ],
   [
     "effects that cannot be found by a reference",

@@ -180,7 +180,7 @@ export class StripeObjects {
     return this.#store.byId.has(id);
   }
 
-  /** Seed data may name objects that this stand-in never made, so an unknown id is assumed to exist. */
+  /** Seed data may name objects that this mock never made, so an unknown id is assumed to exist. */
   get(kind: Kind, id: string): StripeObject {
     if (!this.has(id)) this.#add(kind, id, assumedFields(kind, id), "assumed");
     return this.#entry(kind, id).object;

@@ -49,7 +49,7 @@ export function searchOfKind(objects: StripeObjects, kind: Kind, params: Params)
   return { object: "search_result", url: `/v1/${kind}s/search`, has_more: next !== null, next_page: next, data };
 }
 
-/** The fields of a query by which this stand-in cannot search. */
+/** The fields of a query by which this mock cannot search. */
 export function unknownFieldsIn(kind: Kind, query: unknown): readonly string[] {
   return clausesIn(String(query ?? "")).flatMap(({ field }) => (FIELDS[kind]?.test(field) ? [] : field));
 }

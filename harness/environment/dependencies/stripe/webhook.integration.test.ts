@@ -179,7 +179,7 @@ test("an endpoint gets only the types that it subscribes to", async () => {
 
 test.each([
   [{ preset: "smtp", webhook: WEBHOOK }, "expected it only with `preset: stripe`"],
-  [{ preset: "stripe", webhook: { ...WEBHOOK, route: "POST https://shop.example/hooks" } }, "a path of the target"],
+  [{ preset: "stripe", webhook: { ...WEBHOOK, route: "POST https://shop.example/hooks" } }, "a path of the service"],
   [{ preset: "stripe", webhook: { ...WEBHOOK, events: ["invoice.payed"] } }, "invoice.paid"],
 ])("a mistake in `webhook` is named: %j", (stripe, words) => {
   expect(() => fileWithDependencies({ stripe })).toThrow(words);

@@ -11,7 +11,7 @@ export const KEEPS_CALLS_OFF = "a value could switch on calls to a third party";
 /** These libraries take an empty variable for a missing one. */
 const IGNORES_EMPTY = /spf13\/viper|env_ignore_empty/;
 
-/** An empty variable wins over the line of an env file. A party with a stand-in keeps its key, because those calls are effects. */
+/** An empty variable wins over the line of an env file. A party with a mock keeps its key, because those calls are effects. */
 export function withEmptyOutsideKeys(
   variables: readonly Variable[],
   files: ProjectFiles,

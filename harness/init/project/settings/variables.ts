@@ -33,7 +33,7 @@ export const OWN_KEY =
 const RATE_LIMIT =
   /^(\w+_)?(RATE_?LIMIT(ER)?|THROTTLE)(_(MAX|LIMIT|REQUESTS|POINTS|BURST|CAPACITY|RP[SM]|PER_(SECOND|MINUTE)))*$/;
 const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
-/** The replicas must agree on these, and a stand-in has another address for each replica. */
+/** The replicas must agree on these, and a mock has another address for each replica. */
 const SHOWN =
   /(^|_)(CORS|ORIGINS?|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
 /** The service may demand these. Any other variable without a value stays unset, because a value may switch a feature on. */

@@ -51,7 +51,7 @@ export function unfollowedReasons(history: History): readonly string[] {
   if (first === undefined) return [];
   const why = first.path === null ? `the response ${first.got} names no job` : `GET ${first.path} got ${first.got}`;
   return [
-    `the outcome of ${counted(jobs.length, "job")} is unknown: ${why}. The target must report the status of each ` +
+    `the outcome of ${counted(jobs.length, "job")} is unknown: ${why}. The service must report the status of each ` +
       "job until the run ends",
   ];
 }

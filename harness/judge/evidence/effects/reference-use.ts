@@ -39,7 +39,7 @@ export function nothingRemembered(history: History, otherwise: string): string {
   const { retentionMs } = history.contract;
   const isForgotten = referenceUses(history).length > 0 && rememberedReferences(history).length === 0;
   return isForgotten
-    ? `every key outlived its retention of ${retentionMs} ms, so a second execution was allowed; start the target ` +
+    ? `every key outlived its retention of ${retentionMs} ms, so a second execution was allowed; start the service ` +
         "with a longer one (contract.retentionMs)"
     : otherwise;
 }

@@ -21,7 +21,7 @@ export const EXCUSES = {
   "stored-error": "The key got the same error as under a fault, and the contract allows stored errors. That key only.",
   "injected-failure": "Idemproof made a request with this key fail. That key only; timeouts for `RECOVERY_MS`.",
   "unusual-value":
-    "Idemproof generated an unusual value or key that the target does not have to accept. That request only.",
+    "Idemproof generated an unusual value or key that the service does not have to accept. That request only.",
   overloaded: "A 503 with `Retry-After`. Ends if the key stays refused while new keys are served.",
   "missed-deadline":
     "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",

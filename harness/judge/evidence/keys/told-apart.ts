@@ -98,7 +98,7 @@ export function withoutLongResponses(history: History): Verdict | null {
     result: "skip",
     kind: "no-large",
     reason:
-      "the target refused the long texts that would have made its responses large; name a request with a large " +
+      "the service refused the long texts that would have made its responses large; name a request with a large " +
       "response (operations.<name>.large)",
     excused: true,
   };

@@ -124,7 +124,7 @@ function costs(target: BenchTarget): string[] {
     ...(counted.length === 0
       ? []
       : [
-          `Cost of one request, counted by the target's databases (in brackets: the difference to ${target.comparedWith}):`,
+          `Cost of one request, counted by the service's databases (in brackets: the difference to ${target.comparedWith}):`,
           "",
           ...table(
             ["class", ...all.map((cost) => COST_NAMES[cost])],

@@ -97,7 +97,7 @@ function costLines(target: BenchTarget, colors: Colors): string[] {
       ? []
       : [
           colors.dim(
-            `cost of one request, counted by the target's databases (in brackets: the difference to ${target.comparedWith})`,
+            `cost of one request, counted by the service's databases (in brackets: the difference to ${target.comparedWith})`,
           ),
           ...table([
             ["class", ...costs.map((cost) => COST_NAMES[cost])],

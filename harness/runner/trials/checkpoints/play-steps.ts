@@ -106,7 +106,7 @@ function strikeAt(process: Process, words: string, strike: Parameters<Arm>[0]): 
 function faultStepOf({ id, at }: HandlerFault, operation: string): FaultStep {
   if (id === "response-lost") return { fault: "reset-after-execution", link: "client", replica: 0 };
   if (id === "kill") return { fault: at.isLate ? "kill-worker" : "kill-replica" };
-  // The gate fails the call, so the stand-in needs no behaviour.
+  // The gate fails the call, so the mock needs no behaviour.
   if (at.kind === "call" || at.kind === "lookup")
     return { fault: "processor", operation, behaviours: [], call: at.place };
   return id === "reply-lost" ? { fault: "reply-lost" } : { fault: "write-refused" };

@@ -20,7 +20,7 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
     .filter(({ result }) => result === "undeclared")
-    .map((call) => `the stand-in refused ${siteOf(call)}: add \`${routeLine(call)}\``);
+    .map((call) => `the mock refused ${siteOf(call)}: add \`${routeLine(call)}\``);
   const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared]);
   const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
   if (unsteady.length > 0)

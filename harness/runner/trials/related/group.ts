@@ -1,4 +1,4 @@
-/** A group of related messages, as the runner sends it. Its members may come from a target file or from a stand-in. */
+/** A group of related messages, as the runner sends it. Its members may come from a target file or from a mock. */
 import type { TrialPlan, Variant } from "../../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome } from "../../../model/target/operation.ts";
 import type { Values } from "../../../model/target/payload-format.ts";
@@ -17,7 +17,7 @@ export interface Group extends GroupOutline {
   readonly omitted?: readonly string[];
   /** Only for a race. */
   readonly winners?: number;
-  /** Only if the first member is a request that makes a stand-in send the others. */
+  /** Only if the first member is a request that makes a mock send the others. */
   readonly flow?: Sender;
 }
 

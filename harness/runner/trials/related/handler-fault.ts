@@ -87,7 +87,7 @@ export async function underFault(tools: TrialTools, failing: Failing): Promise<b
   return faults.around(fault, names, send, arm);
 }
 
-/** The outage begins when the call waits at the stand-in, so it hits no earlier call and none of a duplicate. */
+/** The outage begins when the call waits at the mock, so it hits no earlier call and none of a duplicate. */
 async function underFailedCall({ stage, faults }: TrialTools, failing: Failing): Promise<boolean> {
   const { trial, member, fault, send, meanwhile } = failing;
   const { place: call, nth = 1 } = fault.at;

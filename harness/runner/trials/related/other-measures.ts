@@ -100,7 +100,7 @@ export async function measureReads(
 ): Promise<string | null> {
   const { sessions, running, timeoutMs, signal } = stage;
   const [url] = running.urls;
-  if (url === undefined) throw new Error("the target has no URL");
+  if (url === undefined) throw new Error("the service has no URL");
   const outcomes: Outcome[] = [];
   for (const [trial, reader] of readers) {
     const options = { timeoutMs, signal, bytesMax: READ_BYTES_MAX };

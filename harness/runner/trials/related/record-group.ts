@@ -67,7 +67,7 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
     .filter(({ result }) => result === "undeclared")
     .map(
       (call) =>
-        `the stand-in refused ${siteOf(call)}: add \`${routeLine({ ...call, ...(call.made.parameter && { parameter: call.made.parameter }) })}\``,
+        `the mock refused ${siteOf(call)}: add \`${routeLine({ ...call, ...(call.made.parameter && { parameter: call.made.parameter }) })}\``,
     );
   const refusesRepeats = repeat !== undefined && isRefusal(repeat);
   const doubled = refusesRepeats ? trials.filter(({ successes }) => successes > 1).length : 0;

@@ -130,6 +130,6 @@ async function warmUp(runner: ObjectRunner): Promise<Trial> {
   if (kind === "once") members[0]?.responses?.learn(firsts, repeats);
   if (kind === "race") for (const member of members) await learnWins(runner, member);
   const [first] = runner.trials;
-  if (first === undefined) throw new Error("the target has no URL");
+  if (first === undefined) throw new Error("the service has no URL");
   return first;
 }

@@ -104,7 +104,7 @@ export function checkAccepted({ name, request }: Flow, { messages, refused }: Fi
   if (events[0] === undefined || messages.some((one) => one !== RETURN)) return;
   throw new Failure(
     "not-ready",
-    `the target accepted none of Stripe's events after ${name}: ${events[0].member.name} got ${events[0].words}. Check \`route\` and \`secret\` in \`webhook\`. If it refuses types that it does not handle, list the others in \`webhook.events\``,
+    `the service accepted none of Stripe's events after ${name}: ${events[0].member.name} got ${events[0].words}. Check \`route\` and \`secret\` in \`webhook\`. If it refuses types that it does not handle, list the others in \`webhook.events\``,
   );
 }
 

@@ -16,7 +16,7 @@ import { paceOf } from "./flow-pace.ts";
 import { surveyOf } from "./flow-survey.ts";
 
 const IGNORED =
-  "the target acknowledged Stripe's events, and none changed a table or made a call. Check `secret` in `webhook`, and add an operation whose events it handles";
+  "the service acknowledged Stripe's events, and none changed a table or made a call. Check `secret` in `webhook`, and add an operation whose events it handles";
 const UNHELD = "no commit was held for an event, because no store proxy sees the database";
 
 interface Played {

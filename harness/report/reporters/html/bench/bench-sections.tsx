@@ -47,7 +47,7 @@ export function OverTime({ target, idEnd, titleEnd }: SectionProps): VNode | nul
     <section id={`time${idEnd}`}>
       <h2>{`Rate and latency over time${titleEnd}`}</h2>
       <p>
-        A steady run has level lines. If the achieved rate stays below the offered rate, the target did not keep up.
+        A steady run has level lines. If the achieved rate stays below the offered rate, the service did not keep up.
       </p>
       <div class="next half">
         <div>
