@@ -1,5 +1,6 @@
 /** After the last trial, plays each recipe once more with the line hook, and adds the lines to its trace. */
 import { devNull } from "node:os";
+import { until } from "../../environment/until.ts";
 import { ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
 import { Journal } from "../../recording/journal.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";
@@ -7,7 +8,6 @@ import { manyListeners, type Stages } from "../../runner/running-order.ts";
 import { withLineHook } from "../../runner/trace/hooked-replays.ts";
 import type { Sent } from "../../runner/trace/sent-lines.ts";
 import { isCovered, withLines } from "../../runner/trace/with-lines.ts";
-import { until } from "../../runner/trials/checkpoints/until.ts";
 import type { Trials } from "./trials.ts";
 
 /** A recipe that waits longer gets the lines of its first steps. */

@@ -1,10 +1,11 @@
 /** One fault that waits at the store proxy for a statement of the next request. */
-import { setTimeout as sleep } from "node:timers/promises";
+
 import type { Injection } from "../../model/run/controls.ts";
 import type { LearnedPlace, StatementFault } from "../../model/run/statement-fault.ts";
 import type { HeldSession, Step } from "../../store-proxy/held-session.ts";
 import { type Decision, type Passing, type Position, shortName } from "../../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { until } from "../until.ts";
 import { placeName } from "./statement-places.ts";
 
 /** The target may send the statement a moment after its response. */
@@ -55,10 +56,10 @@ export class StatementStrike {
 
   /** Call it after the response. */
   async end(): Promise<Injection> {
-    await until(() => this.#hit !== null, performance.now() + AFTER_RESPONSE_MS);
+    await until(() => this.#hit !== null, AFTER_RESPONSE_MS, LOOK_EVERY_MS);
     for (const proxy of this.#proxies) proxy.joinsReplies = false;
     if (this.#hit === null) return { hasFired: false };
-    await until(this.#hit.hasRecovered, this.#hit.at + RECONNECT_MS);
+    await until(this.#hit.hasRecovered, this.#hit.at + RECONNECT_MS - performance.now(), LOOK_EVERY_MS);
     return { hasFired: true, place: this.#hit.words };
   }
 
@@ -76,8 +77,4 @@ function wordsFor({ name, step: { statement } }: Passing): string {
   // The text has no values, which differ between requests.
   const shown = statement.text.split(/;? /)[verb === "eval" ? 3 : 2];
   return `${verb === "eval" ? "a script" : "a transaction"}${key === undefined || !shown ? "" : ` on \`${shown}\``}`;
-}
-
-async function until(isTrue: () => boolean, endMs: number): Promise<void> {
-  while (!isTrue() && performance.now() < endMs) await sleep(LOOK_EVERY_MS);
 }

@@ -55,6 +55,7 @@ export class TrialTraces implements Disposable {
   /** Call it before the first request. All statements so far are polls. */
   endIdleTime(): void {
     this.#isIdle = false;
+    for (const proxy of this.#stage.running.storeProxies) proxy.stopLearning();
   }
 
   /** Gives each second play its plan and its trace. */

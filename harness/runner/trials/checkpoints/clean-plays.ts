@@ -1,5 +1,6 @@
 /** The clean sequences of one group on its checkpoints. They show what is right, and that a restore still works. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../../environment/until.ts";
 import type { RestoredTrial } from "../../../model/run/related.ts";
 import {
   differencesBetween,
@@ -15,7 +16,6 @@ import { type FixedRequest, Play, type PlaySetting } from "./play.ts";
 import { AGES_MS } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "./restorable-target.ts";
-import { until } from "./until.ts";
 
 /** On a busy machine, the work of a control may come this much later than usual. */
 const LATE_MS = 500;
@@ -113,7 +113,7 @@ export class CleanPlays implements PlaySetting {
     const isDone = await this.target.jobs.untilDone();
     await this.target.settle(this.quietMs);
     const changes = await play.look();
-    if (isDone && this.target.gate.worker === undefined) play.end.beforeJobs = changes;
+    if (isDone && this.target.gate.job.worker === undefined) play.end.beforeJobs = changes;
   }
 
   /** Does the main request still do what it did at first? */

@@ -1,11 +1,12 @@
 /** The first clean plays of a request. They must equal its recording, and they show its pace and its points. */
+
+import { until } from "../../../environment/until.ts";
 import { differenceInWords, differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
 import { describe, excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import type { Play } from "./play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
-import { until } from "./until.ts";
 
 /** Late work gets this much more time than its longest pause so far. */
 const MARGIN = { times: 1.3, ms: 50 };
@@ -93,7 +94,7 @@ async function playUntil(
     const isSettled = target.isSettled(QUIET_MS);
     const found = await play.look();
     // No proxy hears a write to a file.
-    if (!target.isEqual(found, seen) && gate.heard.length === heardCount && gate.worker === undefined)
+    if (!target.isEqual(found, seen) && gate.heard.length === heardCount && gate.job.worker === undefined)
       unheardMs = gate.silentMs;
     [seen, heardCount] = [found, gate.heard.length];
     return isSettled && isAlike(plays, found, due);
@@ -102,7 +103,7 @@ async function playUntil(
     await target.settle(QUIET_MS, POLL_MS_MAX);
     await play.look();
   }
-  const isPolled = gate.worker !== undefined;
+  const isPolled = gate.job.worker !== undefined;
   // The gate waits for the short pauses of a job by itself.
   const pauseMs = isPolled && gate.longestPauseMs < SHORT_PAUSE_MS ? 0 : Math.max(gate.longestPauseMs, unheardMs);
   return { play, atOnce, isPolled, pauseMs, points: [...gate.heard] };

@@ -5,24 +5,18 @@
 import type { Passage } from "../../../environment/dependencies/call-faults.ts";
 import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
+import { until } from "../../../environment/until.ts";
 import { siteOf } from "../../../model/run/outbound.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import type { HeardPoint } from "../../../plan/trials/route-trials.ts";
 import { type HeldSession, rowsIn, type StepResult } from "../../../store-proxy/held-session.ts";
-import {
-  type Decision,
-  type Passing,
-  type Position,
-  StatementWatch,
-  shortName,
-} from "../../../store-proxy/statement-watch.ts";
+import { type Decision, type Passing, type Position, StatementWatch } from "../../../store-proxy/statement-watch.ts";
 import { queueKeyOf } from "../../../stores/list.ts";
 import { placeWrittenBy } from "../related/handler-fault.ts";
-import { ANY_TABLE, type Polls, tablesOf } from "./polls.ts";
-import { until } from "./until.ts";
+import { JobPace, type Process } from "./job-pace.ts";
+import { OpenWrites } from "./open-writes.ts";
+import { type Polls, tablesOf } from "./polls.ts";
 
-/** The silence that ends a job. After a step at which no clean job has ended, it may only be slow. */
-const JOB_QUIET_MS = { afterLastStep: 20, elsewhere: 400 };
 /** A statement or a transaction that is silent for this long is stuck. */
 const STUCK_MS = 2_000;
 /** Limit for a poll that waits until the job of another process has ended. */
@@ -30,8 +24,6 @@ const TURN_MS = 500;
 /** Ends the name of a command with which a worker keeps the books of its queue. */
 const OF_QUEUE = " of the queue";
 
-/** A replica, or the name of a worker. */
-export type Process = number | string;
 type Action = "go" | "fail" | "cut";
 type Numbered = NonNullable<HandlerPoint["statement"]>;
 
@@ -54,8 +46,7 @@ export class Gate implements Disposable {
   heard: HeardPoint[] = [];
   /** Since `reset`: the longest pause that a step of late work has ended. */
   longestPauseMs = 0;
-  /** Since `reset`: the process whose poll last found work. */
-  worker: Process | undefined;
+  readonly job = new JobPace();
   /** No request has come yet. */
   isUnasked = false;
   /** How often a worker has begun to wait in a store for a job. */
@@ -66,15 +57,10 @@ export class Gate implements Disposable {
   readonly #consumers: Set<Process>;
   readonly #stop: () => void;
   readonly #flights = new Map<HeldSession | SeenCall, Flight>();
-  /** The last table that each open transaction has changed, and all of them. */
-  readonly #changed = new WeakMap<HeldSession, { readonly place: string; readonly tables: readonly string[] }>();
+  readonly #writes = new OpenWrites();
   /** The open transactions that have changed or locked something. */
   readonly #locking = new Set<HeldSession>();
   readonly #counts = new Map<string, number>();
-  /** The steps at which clean jobs have ended. */
-  readonly #lastSteps = new Set<string>();
-  /** The step of a job that came last. Undefined: a trap holds the job, and no other job has begun. */
-  #jobStep: string | undefined = "";
   #trap: Trap | undefined;
   #held: HeldSession | SeenCall | undefined;
   #pause: { readonly over: Promise<unknown>; isForAll: boolean } | undefined;
@@ -99,7 +85,7 @@ export class Gate implements Disposable {
       failed: ({ step }) => {
         if (this.#flights.get(step.session)?.statement) this.touch();
         this.#flights.delete(step.session);
-        if (!step.session.isInTransaction) this.#changed.delete(step.session);
+        this.#writes.noteFailure(step.session);
       },
     }).begin();
     if (dependencies) dependencies.faults.decide = (call, position) => this.#atCall(call, position);
@@ -128,15 +114,8 @@ export class Gate implements Disposable {
     for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
     for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
     const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#locking)];
-    const ofJob =
-      JOB_QUIET_MS[this.#jobStep === undefined || this.#lastSteps.has(this.#jobStep) ? "afterLastStep" : "elsewhere"];
-    const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.worker === undefined ? 0 : ofJob;
+    const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.job.quietMs;
     return this.silentMs >= Math.max(quietMs, leastMs);
-  }
-
-  /** Call it when a clean play has done all of its work. */
-  noteEndOfJob(): void {
-    if (this.worker !== undefined && this.#jobStep) this.#lastSteps.add(this.#jobStep);
   }
 
   touch(): void {
@@ -146,7 +125,7 @@ export class Gate implements Disposable {
   reset(): void {
     this.heard = [];
     this.longestPauseMs = 0;
-    this.worker = undefined;
+    this.job.worker = undefined;
     this.#counts.clear();
     this.#polls.disturb();
   }
@@ -217,39 +196,25 @@ export class Gate implements Disposable {
   #isTurnOf(process: Process): boolean {
     if (this.#held !== undefined) return true;
     const isPolling = [...this.#flights.values()].some((one) => one.process !== process && !one.statement);
-    return !isPolling && ((this.worker ?? process) === process || this.isQuiet(0));
+    return !isPolling && ((this.job.worker ?? process) === process || this.isQuiet(0));
   }
 
   async #afterStatement(passing: Passing, result: StepResult): Promise<Action> {
-    const { session, statement, isSplitCommit } = passing.step;
+    const { session, statement } = passing.step;
     const flight = this.#flights.get(session);
     if (flight === undefined) return "go";
     const name = pollNameOf(passing);
     const written = placeWrittenBy(passing, result);
     if (this.#requests > 0 || this.#held) this.#polls.disturb();
     this.#polls.note(name, statement, { ...flight, result: result.result, isUnasked: this.isUnasked && !written });
-    if (!this.#polls.isIdle(name, result.result) || this.#changed.has(session)) {
-      if (!flight.statement && rowsIn(result.result) !== 0) this.worker = flight.process;
+    if (!this.#polls.isIdle(name, result.result) || this.#writes.has(session)) {
+      if (!flight.statement && rowsIn(result.result) !== 0) this.job.worker = flight.process;
       this.#noteStep(flight, name);
-      const tables = tablesOf(statement);
-      const open = this.#changed.get(session);
-      const changed = written ? { place: written, tables: [...(open?.tables ?? []), ...tables] } : open;
-      const isDurable = changed !== undefined && !session.isInTransaction && statement.kind !== "rollback";
-      if (changed && session.isInTransaction) this.#changed.set(session, changed);
-      else this.#changed.delete(session);
+      const point = this.#writes.pointOf(passing, flight.statement?.name ?? name, written);
       if (statement.locks && session.isInTransaction) this.#locking.add(session);
       if (written && !this.isUnasked) this.#polls.disturb();
-      if (isDurable) this.#polls.wrote(changed.tables);
-      const kind = written ? "write" : isDurable ? "commit" : "read";
-      const ofRead = tables.find((one) => one !== ANY_TABLE) ?? shortName(flight.statement?.name ?? name);
-      const place = written ?? (isDurable ? changed.place : ofRead);
-      if (isDurable || (statement.kind !== "commit" && statement.kind !== "rollback"))
-        this.#hear(
-          flight,
-          { kind, place, ...(isSplitCommit && { isImplicit: true }) },
-          tables,
-          isDurable ? changed.tables : undefined,
-        );
+      if (point?.commits) this.#polls.wrote(point.commits);
+      if (point) this.#hear(flight, point);
     }
     if (!session.isInTransaction) this.#locking.delete(session);
     if (!statement.text.startsWith("insert")) for (const table of tablesOf(statement)) this.readTables.add(table);
@@ -262,7 +227,7 @@ export class Gate implements Disposable {
       return (await this.#begin(call, call.worker ?? call.replica ?? 0, place)) === "go" ? "go" : "fail";
     this.#polls.disturb();
     this.#noteStep(flight, place);
-    this.#hear(flight, { kind: isEffect ? "call" : "lookup", place }, [], isEffect ? [] : undefined);
+    this.#hear(flight, { at: { kind: isEffect ? "call" : "lookup", place }, tables: [], isDurable: isEffect });
     return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
   }
 
@@ -285,9 +250,7 @@ export class Gate implements Disposable {
     if (trap && due && due.name === statement?.name && due.nth === statement.nth) {
       this.#trap = undefined;
       this.#held = source;
-      if (trap.at.isLate) this.#jobStep = undefined;
-      action = await trap.spring(process);
-      if (trap.at.isLate) this.#jobStep = "";
+      action = await (trap.at.isLate ? this.job.heldDuring(() => trap.spring(process)) : trap.spring(process));
       this.#held = undefined;
       this.#polls.disturb();
       this.touch();
@@ -297,31 +260,20 @@ export class Gate implements Disposable {
   }
 
   #noteStep({ process, statement }: Flight, name: string): void {
-    // A request may run beside the job, also in its process.
-    const isOfJob = this.#requests === 0 || statement === undefined || this.#lastSteps.has(name);
-    if (process === this.worker && isOfJob) this.#jobStep = name;
+    this.job.noteStep(process, name, this.#requests > 0 && statement !== undefined);
     this.touch();
   }
 
-  #hear(
-    { statement, process }: Flight,
-    point: HandlerPoint,
-    tables: readonly string[],
-    commits: HeardPoint["commits"],
-  ): void {
+  #hear({ statement, process }: Flight, point: HeardPoint): void {
     if (statement === undefined) return;
-    const isLate = this.#requests === 0 || this.worker !== undefined || this.#consumers.has(process);
+    const isLate = this.#requests === 0 || this.job.worker !== undefined || this.#consumers.has(process);
     // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
     if (statement.name.endsWith(OF_QUEUE) && !this.heard.some(({ at }) => at.isLate)) return;
-    const nth =
-      this.heard.filter(({ at }) => at.kind === point.kind && at.place === point.place && Boolean(at.isLate) === isLate)
-        .length + 1;
-    this.heard.push({
-      at: { ...point, statement, nth, ...(isLate && { isLate }) },
-      tables,
-      commits,
-      isDurable: commits !== undefined,
-    });
+    const { kind, place } = point.at;
+    const alike = this.heard.filter(
+      ({ at }) => at.kind === kind && at.place === place && Boolean(at.isLate) === isLate,
+    );
+    this.heard.push({ ...point, at: { ...point.at, statement, nth: alike.length + 1, ...(isLate && { isLate }) } });
   }
 }
 

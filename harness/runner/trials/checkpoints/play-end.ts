@@ -2,10 +2,11 @@
  * Brings a trial to its end: clients retry, jobs run, and leases run out. It ends as soon as it equals a clean
  * sequence, so only a trial that looks wrong costs a wait.
  */
+
+import { until } from "../../../environment/until.ts";
 import type { TrialReview } from "../../../model/run/restored.ts";
 import type { Play } from "./play.ts";
 import { POLL_MS_MAX } from "./restorable-target.ts";
-import { until } from "./until.ts";
 
 /** A usual lease runs out first. A claim may last for ten minutes, and a job may wait for hours. */
 export const AGES_MS = { lease: 65_000, claim: 600_000, job: 4 * 3_600_000 };

@@ -1,13 +1,15 @@
 /** Takes the steps of a trial on a checkpoint. The gate places each hold and each fault. */
+
+import { until } from "../../../environment/until.ts";
 import type { FaultStep } from "../../../model/run/fault.ts";
 import type { HandlerFault, HandlerPoint, ObjectStep } from "../../../model/run/trial-plan.ts";
 import type { Arm } from "../../faults/placed-fault.ts";
 import { underFault } from "../related/handler-fault.ts";
-import type { Process, Trap } from "./gate.ts";
+import type { Trap } from "./gate.ts";
+import type { Process } from "./job-pace.ts";
 import type { Play } from "./play.ts";
 import { ANY_TABLE } from "./polls.ts";
 import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
-import { until } from "./until.ts";
 
 /** Limits for a hold. The held request must not run into a timeout of its own. */
 const HOLD_MS = { least: 250, most: 1_300 };

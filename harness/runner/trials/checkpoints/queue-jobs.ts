@@ -1,7 +1,8 @@
 /** Waits for the jobs in the queues of a known kind. Their workers can be silent for long, as while they start or fork. */
+
+import { until } from "../../../environment/until.ts";
 import { JOB_STATES, type JobState } from "../../../model/run/store-state.ts";
 import type { Checkpoint } from "./checkpoint.ts";
-import { until } from "./until.ts";
 
 /** Limit for a job without a fault. Its worker has no ready path, and may still be starting. */
 const CLEAN_JOB_MS = 20_000;

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../../core/settle-all.ts";
 import type { LockWaits } from "../../../environment/databases/lock-waits.ts";
+import { until } from "../../../environment/until.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { StoreState } from "../../../model/run/store-state.ts";
 import type { Stage } from "../../stage.ts";
@@ -14,7 +15,6 @@ import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
 import { withShiftedTimes } from "./stored-times.ts";
-import { until } from "./until.ts";
 
 /** A handler may write just after its response. */
 export const QUIET_MS = 10;

@@ -67,8 +67,6 @@ export class FurtherEnvironments {
     using traces = new TrialTraces(tools.stage);
     await target.listen();
     traces.endIdleTime();
-    // The calibration does this for the first environment. Otherwise a trace takes every statement for a poll.
-    for (const proxy of tools.stage.running.storeProxies) proxy.stopLearning();
     const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
     const routes = await journey.follow(first, this.#isQuick);
     onReady();

@@ -1,6 +1,7 @@
 /** After the last trial of a journey, replays its failures and its questions with the line hook. */
 import { grouped } from "../../../core/grouped.ts";
 import type { Source } from "../../../core/source-line.ts";
+import { until } from "../../../environment/until.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import type { Trace } from "../../../model/run/trace.ts";
@@ -13,7 +14,6 @@ import { isCovered, isSentAs, sharedSource, withLines } from "../../trace/with-l
 import type { CleanPlays } from "../checkpoints/clean-plays.ts";
 import { takeSteps } from "../checkpoints/play-steps.ts";
 import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
-import { until } from "../checkpoints/until.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
 /** After this time, a route gets only one replay for each kind of trial. */

@@ -2,12 +2,12 @@
 
 import { counted } from "../../../core/counted.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
+import { until } from "../../../environment/until.ts";
 import { type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import { learnRepeat } from "../checkpoints/own-trials.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { RestoredRun } from "../checkpoints/restored-run.ts";
-import { until } from "../checkpoints/until.ts";
 import type { TrialTools } from "../related/trial.ts";
 import { Agenda } from "./agenda.ts";
 import { findWriters, playWriter, type Writer } from "./find-writers.ts";

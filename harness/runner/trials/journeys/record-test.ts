@@ -2,6 +2,7 @@
 import { Failure } from "../../../core/fail.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../../environment/start/likely-fix.ts";
+import { until } from "../../../environment/until.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
@@ -11,7 +12,6 @@ import type { Stage } from "../../stage.ts";
 import { type Checkpoint, changedRows } from "../checkpoints/checkpoint.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { epochMsOf, TIME } from "../checkpoints/stored-times.ts";
-import { until } from "../checkpoints/until.ts";
 import { wholeBodyOf } from "./exact-request.ts";
 import { type Around, Recorder } from "./recorder.ts";
 import { seenQueues, type Work } from "./seen-jobs.ts";
@@ -139,7 +139,7 @@ function withCheckpoints(target: RestorableTarget, exchanges: (Exchanged & Work)
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
     if (mayWork) await target.jobs.untilDone();
     if (mayWork) await target.settle(prompt.has(route) ? QUIET_MS : pauseMs, POLL_MS_MAX);
-    if (mayWork) gate.noteEndOfJob();
+    if (mayWork) gate.job.noteEnd();
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
     const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));

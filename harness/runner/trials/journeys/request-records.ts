@@ -33,7 +33,7 @@ export async function requestRecordsIn(
       const [response] = await play.send([request.name], 0);
       await target.settle(LATE_MS);
       // The checkpoint may hold a job that was due.
-      if (response?.reading === "refusal" && target.gate.worker === undefined)
+      if (response?.reading === "refusal" && target.gate.job.worker === undefined)
         sites.push(...sitesOf(await play.look()));
     }
     return sites;

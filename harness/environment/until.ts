@@ -1,4 +1,4 @@
-/** The short waits of a trial. Each ends by evidence, and has a limit. */
+/** A short wait that ends by evidence, and has a limit. */
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** False: the limit came first. */
