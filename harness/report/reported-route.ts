@@ -3,8 +3,6 @@
 import { z } from "zod";
 import { reportedSource } from "./reported-trace.ts";
 
-export const UNREACHED = "not tested: no journey reaches it";
-
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
   result: z
@@ -16,8 +14,10 @@ export const reportedRoute = z.strictObject({
     .describe("What the same request does when it comes again. Left out if the run did not see that"),
   status: z.int().optional().describe("The status of that repeat"),
   reason: z.string().optional().describe("Why it does not pass, or what limits its pass"),
+  isUnreached: z.literal(true).optional().describe("The code has it, and no journey reaches it"),
   operations: z.array(z.string()).describe("Its operations in the target file, or its requests in the journeys"),
   notes: z.array(z.string()).optional().describe("Differences that fail nothing"),
+  serverErrors: z.array(z.string()).optional().describe("Those of `notes` that are about a server error"),
   obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, even if its failures are known"),
 });
 
@@ -30,6 +30,7 @@ export const failedRoute = z.strictObject({
   places: z
     .array(z.string())
     .describe("The tables and calls that end wrong, the most telling one first, or `response`"),
+  isOfNewRows: z.literal(true).optional().describe("The first place has too many or too few new rows"),
   problem: z.string().describe("The headline, without the route"),
   trial: z.string(),
   got: z.string(),

@@ -31,6 +31,8 @@ export interface Footprints {
 export interface Question {
   /** The table or column. */
   readonly name: string;
+  /** If `name` is a route: the column that its repeat changes again. */
+  readonly column?: string;
   /** What the run would have found if the write is an effect. */
   readonly harms: readonly Harm[];
   readonly message: string;

@@ -3,6 +3,7 @@
  * those releases wrote, so its patterns never change. No other code should read our own sentences.
  */
 import type { Attempt } from "../target/operation.ts";
+import type { MemberFacts } from "./restored.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
 
@@ -119,4 +120,12 @@ export function olderMeasure(expected: string): { readonly what: string; readonl
 /** Older histories show only by this reason of a skip that they come from `explore`. */
 export function olderSkipExplores(reason: string | null): boolean {
   return reason === "no time was left (--budget)";
+}
+
+/** A member is named like `admin: POST /orders #2 with a new key`. */
+export function olderMemberFacts(member: string): MemberFacts {
+  return {
+    route: member.replace(/^.*?(?=\b[A-Z]+ \/)/, "").replace(/ (#\d|with |as the user |for the same ).*/, ""),
+    otherField: / with another (.+)$/.exec(member)?.[1],
+  };
 }

@@ -10,12 +10,22 @@ import type { StateChange, Varying } from "./state-changes.ts";
  */
 export type OnceBy = "header" | "field" | "event" | "owner" | "provider";
 
+export interface MemberFacts {
+  readonly route: string;
+  /** It is a recorded request with its key, and with another value in this field. */
+  readonly otherField?: string | undefined;
+}
+
 export interface RestoredRoute {
   readonly journey: string;
   /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
   readonly route: string;
   /** By member. The member with the name of the group is the recorded request. */
   readonly onceBy: Readonly<Record<string, OnceBy>>;
+  /** By member. Left out by older histories. */
+  readonly requests?: Readonly<Record<string, MemberFacts>>;
+  /** The words of the trials whose hold or fault was not reached. */
+  readonly missedTrials?: readonly string[];
   /** A scheduler seems to send it, and so sends it again even after a success. */
   readonly isScheduled?: true;
   /** It is a GET that returns HTML. */

@@ -103,6 +103,7 @@ test("routes whose repeats change one column get one question, with a line for e
   const aboutRoute = (name: string, column: string): Warning => ({
     name,
     harms: ["twice"],
+    column,
     message: `a repeat of ${name} runs again: ${column} is 3, not 2`,
     choices: [{ when: "if a retry must not do that", line: `journeys.smoke.routes.${name}: once` }],
   });

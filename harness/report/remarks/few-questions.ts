@@ -7,9 +7,6 @@ import { joinedChoices, settingsOf } from "./joined-choices.ts";
 
 const QUESTIONS_MAX = 5;
 
-/** The column in the question about a route. */
-const REPEATED_COLUMN = /^a repeat of .*? runs again: (?!there is |a )(.+?) is .*, not /;
-
 type Topic = readonly [Warning, ...Warning[]];
 
 /** The most important question comes first, and the other warnings come last. The result may be joined again. */
@@ -31,7 +28,7 @@ function isAboutTable({ choices }: Warning): boolean {
 
 /** One line answers all questions about a route, so they stay with its first one. */
 function columnOfRoute({ name }: Warning, all: readonly Warning[]): string | undefined {
-  return REPEATED_COLUMN.exec(all.find((one) => one.name === name)?.message ?? "")?.[1];
+  return all.find((one) => one.name === name)?.column;
 }
 
 /** The table of a column. Other places stand for themselves. */

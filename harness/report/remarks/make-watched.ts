@@ -3,7 +3,7 @@
 import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
 import { workQuestions } from "../../judge/work-questions.ts";
-import type { RelatedGroup } from "../../model/run/related.ts";
+import { isRestored, type RelatedGroup } from "../../model/run/related.ts";
 import type { Report } from "../report.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
@@ -17,6 +17,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
+  const missed = new Set(groups.filter(isRestored).flatMap(({ restored }) => restored.missedTrials ?? []));
   const warnings = [
     ...ofTables,
     ...calls.warnings,
@@ -33,6 +34,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       ),
       ...(run.rules && { rules: [...run.rules] }),
       omitted: [...omitted, ...calls.omitted, ...(run.groupKinds?.includes("journey") ? [] : untestedTexts(run))],
+      ...(missed.size > 0 && { missedTrials: [...missed] }),
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
       ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),

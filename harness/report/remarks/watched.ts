@@ -16,6 +16,7 @@ export const watchedSchema = z.strictObject({
   rules: z.array(z.string()).optional().describe("The names of the `rules` of the target file, if it has any"),
   /** What was not watched, and why, in sentences. */
   omitted: z.array(z.string()),
+  missedTrials: z.array(z.string()).optional().describe("The trials of journeys whose hold or fault was not reached"),
   /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
   isReceiver: z.literal(true).optional(),
   unrelated: z
@@ -48,6 +49,7 @@ export const watchedSchema = z.strictObject({
 const singleWarningSchema = z.strictObject({
   /** The table or column in question. Left out for other warnings, and by older releases. */
   name: z.string().optional(),
+  column: z.string().optional().describe("For a question about a route: the column that its repeat changes again"),
   /** The harms that stay undecided until the target file settles the question. Left out: none. */
   harms: z.array(z.enum(HARM_IDS)).readonly().optional(),
   message: z.string(),

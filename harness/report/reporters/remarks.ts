@@ -24,6 +24,8 @@ export interface Remark {
   readonly kind: "warning" | "unwatched" | "partial" | "coverage" | "detail";
   /** One line. */
   readonly text: string;
+  /** Of the remarks with one topic, the brief form has only the first. */
+  readonly topic?: "missed-trial";
   /** Each is one line of the target file, or a flag, that resolves it. */
   readonly fixes?: readonly string[];
 }
@@ -44,6 +46,8 @@ const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[]
         fixes: choices.map(({ when, line }) => `${line} (${when})`),
       })),
   (part, whole) => omittedIn(part, reportsIn(whole)).map((text) => ({ kind: "unwatched", text })),
+  ({ watched: { missedTrials = [] } = {} }) =>
+    missedTrials.map((words) => ({ kind: "unwatched", topic: "missed-trial", text: `not reached: ${words}` })),
   unjudgedRemarks,
   ({ watched: { tables = [] } = {} }) =>
     tables.length > TABLES_NAMED_MAX ? [{ kind: "detail", text: `tables: ${tables.join(", ")}` }] : [],

@@ -1,7 +1,7 @@
 /** The table of routes in words. Every format prints these rows. */
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
-import { type ReportedRoute, UNREACHED } from "../reported-route.ts";
+import type { ReportedRoute } from "../reported-route.ts";
 import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
 
@@ -27,8 +27,6 @@ const REPEATS = {
 /** More rows of this kind would bury the results. */
 const UNREACHED_ROWS_MAX = 5;
 const UNREACHED_NAMES_MAX = 3;
-/** A report keeps only the text of a note. */
-const SERVER_ERROR = /a request gets (5\d\d|no response) without a fault/;
 
 export function routeRows(report: Report): readonly RouteRow[] {
   const fresh = report.invariants.flatMap(({ violations }) => violations.filter((one) => !isKnown(report, one)));
@@ -54,20 +52,18 @@ export interface ShownRoutes {
 
 export function foldedRoutes(report: Report): ShownRoutes {
   const rows = routeRows(report);
-  const names = rows.filter(({ text }) => text === UNREACHED).map(({ route }) => route);
+  const names = (report.routes ?? []).filter(({ isUnreached }) => isUnreached).map(({ route }) => route);
   if (names.length <= UNREACHED_ROWS_MAX) return { rows };
   return {
-    rows: rows.filter(({ text }) => text !== UNREACHED),
+    rows: rows.filter(({ route }) => !names.includes(route)),
     folded: `no journey reaches ${names.length} routes: ${fewNames(names, UNREACHED_NAMES_MAX)}`,
   };
 }
 
 export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | "others", readonly string[]> {
   const all = routes.flatMap(({ notes = [] }) => notes);
-  return {
-    serverErrors: all.filter((one) => SERVER_ERROR.test(one)),
-    others: [...new Set(all)].filter((one) => !SERVER_ERROR.test(one)),
-  };
+  const serverErrors = routes.flatMap((one) => one.serverErrors ?? []);
+  return { serverErrors, others: [...new Set(all)].filter((one) => !serverErrors.includes(one)) };
 }
 
 /** A server error comes first, because it may be a lost request. */

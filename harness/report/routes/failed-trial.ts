@@ -3,6 +3,7 @@ import { extended } from "../../judge/extended.ts";
 import { factsOfFailure, regressionIn } from "../../judge/trials/restored/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
+import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isRestored, type RestoredGroup, type TrialKind } from "../../model/run/related.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -15,6 +16,8 @@ export interface FailedTrial {
   readonly group: RestoredGroup;
   readonly trial: ConfirmedTrial;
   readonly violation: Violation;
+  /** The field in which its last request differs from the recorded one. */
+  readonly otherField: string | undefined;
   /** The most telling one first. */
   readonly wrong: readonly StateDifference[];
   readonly route: FailedRoute;
@@ -57,7 +60,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   const { wrong, kept, state, got, details, response } = factsOfFailure(trial, assessment, violation.harm);
   const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
   const name = group.restored.route;
-  const partners = [...new Set(trial.sent.map(routeOfMember))].filter((other) => other !== name);
+  const sent = trial.sent.map((member) => group.restored.requests?.[member] ?? olderMemberFacts(member));
+  const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name);
   const hasTwoWinners =
     response?.kind === "extra-effect" &&
     !trial.fault &&
@@ -69,6 +73,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     partners,
     disturbance: DISTURBANCES[trial.kind] ?? "race",
     places: places.length > 0 ? places : ["response"],
+    ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),
     problem: `${regression.length > 0 ? "was safe, now " : ""}${symptom} ${occasionOf(trial, partners[0])}`,
     trial: trial.words,
     got,
@@ -78,12 +83,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
   const faults = history.faults.filter(({ operation }) => operations.has(operation)).slice(0, 1);
   const own = extended(history, { attempts: use.attempts, faults, trace: trial.trace });
-  return { group, trial, violation, wrong, route, trigger: triggerOf(trial, route), history: own };
-}
-
-/** A member is named like `admin: POST /orders #2 with a new key`. */
-function routeOfMember(member: string): string {
-  return member.replace(/^.*?(?=\b[A-Z]+ \/)/, "").replace(/ (#\d|with |as the user |for the same ).*/, "");
+  const { otherField } = sent.at(-1) ?? {};
+  return { group, trial, violation, otherField, wrong, route, trigger: triggerOf(trial, route), history: own };
 }
 
 function triggerOf({ fault, kind }: ConfirmedTrial, { disturbance }: FailedRoute): Trigger {

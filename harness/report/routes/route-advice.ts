@@ -243,8 +243,7 @@ function severalTransactions({ first, fitsTransaction, trial: { plan, end } }: S
   };
 }
 
-function partialFingerprint({ trial, violation, last }: Seen): ReturnType<Rule> {
-  const [, field] = / with another (.+)$/.exec(trial.sent.at(-1) ?? "") ?? [];
+function partialFingerprint({ otherField: field, violation, last }: Seen): ReturnType<Rule> {
   if (field === undefined || violation.kind !== "not-refused") return undefined;
   return {
     id: "compare-payloads",

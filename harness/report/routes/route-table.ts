@@ -10,9 +10,10 @@ import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
-import { type ReportedRoute, UNREACHED } from "../reported-route.ts";
+import type { ReportedRoute } from "../reported-route.ts";
 import { operationRows } from "./operation-rows.ts";
 
+const UNREACHED = "not tested: no journey reaches it";
 const WORST_FIRST = ["fail", "inconclusive", "pass", "skip"];
 
 export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes"> {
@@ -36,7 +37,7 @@ function unreachedRows(groups: readonly RestoredGroup[], listed: readonly string
     .filter(
       (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
     )
-    .map((route) => ({ route, result: "skip", reason: UNREACHED, operations: [] }));
+    .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
 }
 
 /** The rows of one route become one, with the worst result. */
@@ -53,19 +54,21 @@ export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
       ({ route }) => route,
     ).values(),
   ].map((same) => {
-    const union = (field: "operations" | "notes" | "obstacles") => [
+    const union = (field: "operations" | "notes" | "serverErrors" | "obstacles") => [
       ...new Set(same.flatMap((one) => one[field] ?? [])),
     ];
     const {
       notes: _,
       obstacles: __,
+      serverErrors: ___,
       ...worst
     } = same.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
-    const [notes, obstacles] = [union("notes"), union("obstacles")];
+    const [notes, serverErrors, obstacles] = [union("notes"), union("serverErrors"), union("obstacles")];
     return {
       ...worst,
       operations: union("operations"),
       ...(notes.length > 0 && { notes }),
+      ...(serverErrors.length > 0 && { serverErrors }),
       ...(obstacles.length > 0 && { obstacles }),
     };
   });
@@ -78,7 +81,7 @@ function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
     ...resultOf(group, report),
     ...(repeat && { repeat: repeat.effect, status: repeat.status }),
     operations: [group.name],
-    notes: [...routeNotes(group)],
+    ...routeNotes(group),
     obstacles: [...routeObstacles(group)],
   };
 }

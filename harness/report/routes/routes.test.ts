@@ -189,3 +189,9 @@ test("a server error in a race is the first note", () => {
   for (const view of [briefReport(report, PLAIN), terminalReport(report, PLAIN), markdownReport(report)])
     expect(/note: .*/.exec(view)?.[0]).toContain("gets 500");
 });
+
+test("the brief form has the first trial that was not reached, and --verbose has all", () => {
+  const report = reportOfRoutes([{ ...PAY, missedTrials: ["a kill", "a lost reply"] }]);
+  expect(briefReport(report, PLAIN)).toContain("not reached: a kill (and 1 more)");
+  expect(terminalReport(report, PLAIN)).toContain("not reached: a lost reply");
+});

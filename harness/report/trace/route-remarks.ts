@@ -36,11 +36,10 @@ export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[]
   ];
 }
 
-function marksOf(found: Case, { places, disturbance }: FailedRoute): readonly Remark[] {
-  const { kind, actual } = found.violation;
-  const isOfRows = actual.startsWith("the number of new rows");
+function marksOf(found: Case, { places, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
+  const { kind } = found.violation;
   const steps = wrongSteps(found).filter(
-    (one) => isAt(one, places.slice(0, 1)) && (!isOfRows || placeOf(one).startsWith("insert")),
+    (one) => isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
   );
   const redone = kind === "extra-effect" ? redoneAfterError(found.own, places.slice(0, 1)) : undefined;
   if (redone) return [mark(redone.step, () => "the request has committed this transaction before its error too")];
@@ -57,7 +56,7 @@ function marksOf(found: Case, { places, disturbance }: FailedRoute): readonly Re
     return [
       mark(
         last.step,
-        () => `the last ${isCall(last) ? "call to" : isOfRows ? "insert into" : "write to"} ${places[0]}`,
+        () => `the last ${isCall(last) ? "call to" : isOfNewRows ? "insert into" : "write to"} ${places[0]}`,
       ),
     ];
   if (isCall(first) && isCall(last)) return repeatedCall(first.step, last.step);

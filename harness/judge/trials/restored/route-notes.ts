@@ -67,11 +67,12 @@ export function routeQuestions(group: RestoredGroup): readonly Question[] {
   ];
   const code = restored.source ? ` (${sourceText(restored.source)})` : "";
   const message = `a repeat of ${restored.route} runs again: ${differenceInWords(again)}${code}`;
-  return [{ name: restored.route, harms: ["twice"], message, choices }];
+  const column = again.side === "other" && siteOfDifference(again);
+  return [{ name: restored.route, ...(column && { column }), harms: ["twice"], message, choices }];
 }
 
 /** Differences that fail nothing, each with its reason. */
-export function routeNotes(group: RestoredGroup): readonly string[] {
+export function routeNotes(group: RestoredGroup): Record<"notes" | "serverErrors", string[]> {
   const all = [...assessmentsOf(group)].flatMap(([{ words }, found]) => {
     if (isWrong(found)) return [];
     const { differences, response } = found;
@@ -86,8 +87,11 @@ export function routeNotes(group: RestoredGroup): readonly string[] {
       ...(response ? [{ topic: response.kind, text: `after ${words}, ${response.found}` }] : []),
     ];
   });
-  const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([{ text }]) => text);
-  return [...unsaved(group), ...distinct, ...halfDone(group), ...unconfirmed(group)];
+  const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
+  return {
+    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group), ...unconfirmed(group)],
+    serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? text : [])),
+  };
 }
 
 function unsaved({ restored: { isUnsaved, route } }: RestoredGroup): readonly string[] {

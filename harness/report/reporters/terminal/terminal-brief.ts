@@ -125,11 +125,11 @@ function failureLines(report: Report, options: TerminalOptions, colors: Colors):
   ];
 }
 
-/** One line, so that no limit hides a store. Of the texts with one label, it has the first. */
+/** One line, so that no limit hides a store. */
 function unwatchedLines(report: Report): Lines {
-  const texts = remarksOf(report).flatMap(({ kind, text }) => (kind === "unwatched" ? text : []));
-  const few = [...grouped(texts, (text) => /^not \w+:/.exec(text)?.[0] ?? text).values()].map(([first, ...others]) =>
-    others.length === 0 ? first : `${first} (and ${others.length} more)`,
+  const remarks = remarksOf(report).filter(({ kind }) => kind === "unwatched");
+  const few = [...grouped(remarks, ({ topic, text }) => topic ?? text).values()].map(([{ text }, ...others]) =>
+    others.length === 0 ? text : `${text} (and ${others.length} more)`,
   );
   return few.length === 0 ? [] : [remarkText({ kind: "unwatched", text: few.join("; ") })];
 }

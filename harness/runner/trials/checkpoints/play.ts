@@ -1,6 +1,6 @@
 /** One trial on a restored checkpoint: its requests, and what has changed since then. */
 import type { RestoredTrial } from "../../../model/run/related.ts";
-import type { OnceBy, ReadResponse, TrialEnd } from "../../../model/run/restored.ts";
+import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../../model/run/restored.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
 import type { Member } from "../related/group.ts";
@@ -15,7 +15,7 @@ const GIVES_UP = { ms: 6_000, times: 5 };
 export const TOO_MANY_REQUESTS = 429;
 
 /** A request that is sent in the same way in each trial. */
-export interface FixedRequest {
+export interface FixedRequest extends MemberFacts {
   readonly name: string;
   readonly request: HttpRequest;
   /** What it got when it was recorded. */

@@ -36,6 +36,7 @@ export class RestoredRun {
   /** Without the clean ones. */
   trials: RestoredTrial[] = [];
   readonly omitted = new Set<string>();
+  readonly missedTrials = new Set<string>();
   /** The next writing requests of the journey, which may repair what a fault has left. */
   later: readonly FixedRequest[] = [];
   readonly findings: Findings;
@@ -58,11 +59,18 @@ export class RestoredRun {
     const { requests, target, tools } = this.plays;
     const { file } = tools.stage.target;
     const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
+    const members = [...requests.values()].map(({ name, route, otherField }) => [name, { route, otherField }] as const);
     return {
       name: this.name,
       kind: "journey",
       members: [...requests.keys()],
-      restored: { ...this.facts, onceBy: Object.fromEntries(onceBy), varying: target.varying },
+      restored: {
+        ...this.facts,
+        onceBy: Object.fromEntries(onceBy),
+        requests: { ...this.facts.requests, ...Object.fromEntries(members) },
+        missedTrials: [...this.missedTrials].map((one) => redacted(one, tools.stage.secrets)),
+        varying: target.varying,
+      },
       measures: {},
       trials: [...this.plays.trials, ...this.trials],
       rules: rulesOf(file),
@@ -80,7 +88,10 @@ export class RestoredRun {
 
   /** Keeps the trials on an earlier recording. */
   takeOver(earlier: RestoredRun): void {
-    this.trials = [...trialsApart(earlier.record())];
+    const record = earlier.record();
+    this.trials = [...trialsApart(record)];
+    this.facts.requests = { ...record.restored.requests };
+    for (const words of earlier.missedTrials) this.missedTrials.add(words);
     for (const text of earlier.omitted) this.omitted.add(text);
   }
 
@@ -123,7 +134,7 @@ export class RestoredRun {
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
     if (first === null) {
-      this.omitted.add(`not reached: ${plan.words}`);
+      this.missedTrials.add(plan.words);
       return null;
     }
     const { stage } = this.plays.tools;

@@ -72,7 +72,9 @@ export class FurtherEnvironments {
     onReady();
     const records = () =>
       routes.flatMap((one) =>
-        one.run.trials.length + one.run.omitted.size > 0 ? traces.addedTo(recordOf(journey, one)) : [],
+        one.run.trials.length + one.run.omitted.size + one.run.missedTrials.size > 0
+          ? traces.addedTo(recordOf(journey, one))
+          : [],
       );
     await new PhaseRunner(first, routes, this.#isQuick)
       .run(PHASES.filter(({ needsFirstEnvironment }) => !needsFirstEnvironment))

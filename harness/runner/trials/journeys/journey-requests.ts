@@ -13,7 +13,6 @@ import { routeOf } from "./route-names.ts";
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
 
 export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
-  readonly route: string;
   readonly answer: RouteAnswer | undefined;
   /** The checkpoint before the next request. */
   readonly after: Checkpoint;

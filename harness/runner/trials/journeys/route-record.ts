@@ -49,7 +49,12 @@ export function joinedRecords(own: RestoredGroup, other: RestoredGroup): Restore
   return {
     ...own,
     members: [...new Set([...own.members, ...other.members])],
-    restored: { ...own.restored, onceBy: { ...other.restored.onceBy, ...own.restored.onceBy } },
+    restored: {
+      ...own.restored,
+      onceBy: { ...other.restored.onceBy, ...own.restored.onceBy },
+      requests: { ...other.restored.requests, ...own.restored.requests },
+      missedTrials: [own, other].flatMap(({ restored }) => restored.missedTrials ?? []),
+    },
     trials: [...own.trials, ...trialsApart(other)],
     omitted: [...new Set([...own.omitted, ...other.omitted])],
     obstacles: [...new Set([...own.obstacles, ...other.obstacles])],

@@ -32,7 +32,10 @@ export function withOtherFields(one: JourneyRequest): readonly FixedRequest[] {
   );
   return [...ofJson, ...ofForm]
     .slice(0, FIELDS_MAX)
-    .map(({ field, body }) => copyOf(one, `with another ${field}`, changed(one.request, { body: Buffer.from(body) })));
+    .map(({ field, body }) => ({
+      ...copyOf(one, `with another ${field}`, changed(one.request, { body: Buffer.from(body) })),
+      otherField: field,
+    }));
 }
 
 /** The same request and key, with the credentials of another request. */
@@ -98,11 +101,11 @@ function withKey(one: JourneyRequest, words: string, key: string): FixedRequest 
 }
 
 export function copyOf(
-  { name, response, tookMs, onceBy, key }: JourneyRequest,
+  { name, route, response, tookMs, onceBy, key }: JourneyRequest,
   words: string,
   request: HttpRequest,
 ): FixedRequest {
-  return { name: `${name} ${words}`, request, response, tookMs, onceBy, key };
+  return { name: `${name} ${words}`, route, request, response, tookMs, onceBy, key };
 }
 
 function credentialsOf({ request }: JourneyRequest) {
