@@ -2,7 +2,7 @@
 import { invariants } from "../../judge/invariants/list.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `Reports call these checks invariants. A broken **must** fails it, and the others are only reported. A contract can change their
+const INTRODUCTION = `Reports call these checks invariants. A broken **must** fails the run, and the others are only reported. A contract can change their
 [\`levels\`](contracts.md).`;
 
 export function invariantsPage(): string {

@@ -21,7 +21,7 @@ const ABOUT_RULES = `- **A rule is one query that only reads.** It has 10 s, and
   met a client that then gave up.
 - **A rule must hold whatever clients send.** A run also sends one body under two keys, and retries after a key has expired. So forbid two
   rows with one \`\${operation}\` only if your service refuses the second. \`effects\` counts the rows of each key.
-- **Each row is reported once**, with the requests whose marker, key, or id it has, or else with those after which it turned up. So
+- **Each row is reported once**, with the requests whose unique value, key, or id it has, or else with those after which it turned up. So
   return ids, under names such as \`account_id\`, and give no two columns one name.
 - **Reports show five rows.** They hide secrets, columns such as \`api_key\`, and columns that are named like a pointer of \`redact\`.`;
 

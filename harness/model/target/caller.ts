@@ -24,7 +24,7 @@ const login = z.strictObject({
     .describe(
       "The name of the session cookie, instead of `token`. Requests get all cookies of the login. In a `header` of your own, ${token} is the value of this cookie",
     ),
-  token: field.default("/access_token").describe("Where the token stands in the response"),
+  token: field.default("/access_token").describe("Where the token is in the response"),
   expires: field
     .optional()
     .describe(
@@ -39,13 +39,13 @@ export const caller = z.strictObject({
   headers: headers
     .default({})
     .describe(
-      "The headers that identify this caller. Secrets in them appear in no output. ${env:NAME} takes a value from the environment",
+      "The headers that identify this user. Secrets in them appear in no output. ${env:NAME} takes a value from the environment",
     ),
-  login: login.optional().describe("How this caller gets a token. It logs in once in each environment"),
+  login: login.optional().describe("How this user gets a token. It logs in once in each environment"),
   setup: setup
     .optional()
     .describe(
-      "What must exist before this caller's first operation, such as an account. ${account} in the path or the body of an operation becomes the value of `setup.account`",
+      "What must exist before this user's first operation, such as an account. ${account} in the path or the body of an operation becomes the value of `setup.account`",
     ),
   also: z
     .array(z.strictObject({ headers: headers.describe("Other headers that identify the same account") }))

@@ -118,7 +118,7 @@ const inFlight = z
 
 const scope = z
   .strictObject({
-    caller: treatment.describe("The same key, used by another caller"),
+    caller: treatment.describe("The same key, used by another user"),
     endpoint: treatment.describe("The same key, used for another operation of the target file"),
     query: treatment.describe("The same key, used with another query"),
   })
@@ -154,7 +154,7 @@ const promises = {
   mismatchInFlight: z
     .union([undocumented, answers])
     .describe(
-      "The same, while the first request is in flight. Many targets cannot compare payloads yet, and respond as to a duplicate",
+      "The same, while the first request is in flight. Many services cannot compare payloads yet, and respond as to a duplicate",
     ),
   stored,
   retentionMs: milliseconds.describe("How long a response is replayed, at least, from the receipt of its request"),
@@ -167,7 +167,7 @@ const promises = {
         .meta({ title: "a list with any of new, refused, kept" }),
     ])
     .describe(
-      "What the key stands for after that. `new`: a new operation. `refused`: the service refuses the key. `kept`: the first operation still, until the service cleans it up",
+      "What the key stands for after that. `new`: a new operation. `refused`: nothing, because it is refused. `kept`: the first operation still, until the service cleans it up",
     ),
   leaseMs: milliseconds.describe(
     "How long a key stays in progress, at most, after its holder died or stood still. Then a retry takes it over",
@@ -179,7 +179,7 @@ const promises = {
     .record(z.string(), z.enum(LEVELS))
     .meta({ title: "a map of levels" })
     .describe(
-      "The level of an invariant where it differs from the usual one, such as `{ no-blind-reexecution: must }`. Only a broken `must` fails a run",
+      "The level of a check where it differs from the usual one, such as `{ no-blind-reexecution: must }`. Only a broken `must` fails a run",
     ),
 };
 

@@ -23,7 +23,7 @@ const read = z
     z.strictObject({
       method: z.enum(["GET", "POST"]).default("GET").describe("The method of the request"),
       path: path.describe("The path of the request"),
-      headers: headers.optional().describe("Headers in addition to those of the first caller"),
+      headers: headers.optional().describe("Headers in addition to those of the first user"),
       body: z.union([z.string(), jsonObject]).optional().describe("JSON, or the whole body as text"),
       ignore: z.array(pointer).optional().describe("Fields of the response that may differ, such as `[/views]`"),
       count: z

@@ -19,11 +19,11 @@ export const delivery = z.strictObject({
     .meta({ title: "a JSON pointer such as /id, or a header such as { header: x-event-id }" })
     .optional()
     .describe(
-      "Where the id of the message stands: at a JSON pointer of the body, or in a header, as in `{ header: x-event-id }`. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
+      "Where the id of the message is: at a JSON pointer of the body, or in a header, as in `{ header: x-event-id }`. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
     ),
   headers: headers.optional().describe("Headers of the request or the message. They can hold the same names as `body`"),
   body: jsonObject.describe(
-    "The message. ${message} becomes its id, and ${operation} a reference that is unique to the message. A webhook with the header `content-type: application/x-www-form-urlencoded` sends it as a form",
+    "The message. ${message} becomes its id, and ${operation} a value that is unique to the message. A webhook with the header `content-type: application/x-www-form-urlencoded` sends it as a form",
   ),
   setup: setup
     .optional()

@@ -13,9 +13,7 @@ export const variation = z
   .meta({ title: "a map of fields that replace those of the body, or { raw: text }" });
 
 export const condition = z.strictObject({
-  headers: headers.describe(
-    "Request headers that ask the service for this behaviour. The service must not fingerprint them",
-  ),
+  headers: headers.describe("Request headers that ask for this behaviour. The service must not fingerprint them"),
 });
 export const slow = condition.extend({
   ms: z.int().min(20).max(5_000).describe("How long the handler takes then, in milliseconds"),
@@ -37,11 +35,11 @@ const operationKeys = z.strictObject({
         .default("POST")
         .describe("The method of the request. `GET` only with `once` or `scheduled`, or for a member of `related`"),
       path: path.describe("The path of the request. It may contain ${operation}, like the body"),
-      headers: headers.optional().describe("Headers in addition to those of the caller"),
+      headers: headers.optional().describe("Headers in addition to those of the user"),
       body: z
         .union([z.string(), jsonObject])
         .optional()
-        .describe("JSON, or the whole body as text. ${operation} becomes a reference that is unique to the operation"),
+        .describe("JSON, or the whole body as text. ${operation} becomes a value that is unique to the operation"),
       form: jsonObject
         .optional()
         .describe(
@@ -71,7 +69,7 @@ const operationKeys = z.strictObject({
     .string()
     .optional()
     .describe(
-      "With `once`, `scheduled`, or in a group: the caller who sends it. Default: the first, who also sends each `setup`",
+      "With `once`, `scheduled`, or in a group: the user in `callers` who sends it. Default: the first, who also sends each `setup`",
     ),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
@@ -122,9 +120,9 @@ const operationKeys = z.strictObject({
     })
     .optional()
     .describe(
-      "For targets that cooperate: at certain phases of an operation the service asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
+      "For a service that cooperates: at certain phases of an operation, it asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
     ),
-  sign: signSchema.optional().describe("How each request is signed, for targets that verify it"),
+  sign: signSchema.optional().describe("How each request is signed, if the service verifies that"),
   baseline: z
     .strictObject({
       path: path.optional().describe("Another path"),

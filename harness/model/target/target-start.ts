@@ -97,7 +97,7 @@ export const start = z.strictObject({
     .min(1)
     .max(16)
     .default(2)
-    .describe("How many processes serve the service. A single process would hide races between processes"),
+    .describe("How many processes of the service run. A single process would hide races between processes"),
   ready: route
     .optional()
     .describe(

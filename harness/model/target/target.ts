@@ -41,7 +41,7 @@ export const targetSchema = z
       .describe('The exact versions under test, such as `{ idemkit: "1.0.2" }`. `idemproof matrix` shows them'),
     start: start
       .optional()
-      .describe("How Idemproof starts the service. Leave this out if the service is already running at `urls`"),
+      .describe("How Idemproof starts the service. Leave this out if it is already running at `urls`"),
     processor: z
       .strictObject({
         honoursKeys: z
@@ -54,7 +54,7 @@ export const targetSchema = z
     dependencies: dependencies
       .optional()
       .describe(
-        "Services that the service calls, each under a name that you choose. Idemproof stands in for them at ${dependency.NAME}, and their calls are effects",
+        "The APIs and mail servers that your service calls, each under a name that you choose. Idemproof mocks them at ${dependency.NAME}, and their calls are effects",
       ),
     urls: z
       .array(url)
@@ -65,7 +65,7 @@ export const targetSchema = z
       .union([z.literal("${http2Port}"), z.array(url).min(1)])
       .optional()
       .describe(
-        "Where the service speaks HTTP/2 with prior knowledge: ${http2Port} for a service that Idemproof starts, or else URLs (http: h2c, https: TLS)",
+        "Where the service speaks HTTP/2 with prior knowledge: ${http2Port} if Idemproof starts it, or else URLs (http: h2c, https: TLS)",
       ),
     arrival: z
       .strictObject({
@@ -80,7 +80,7 @@ export const targetSchema = z
       .record(z.string(), caller)
       .meta({ minProperties: 1 })
       .default({ anyone: { headers: {} } })
-      .describe("The clients that send requests. Scopes can only be tested with two or more"),
+      .describe("The users who send requests. With two or more, a run checks that they do not share keys"),
     journeys: z
       .record(z.string(), journey)
       .meta({ title: "a map of journeys", minProperties: 1 })
@@ -134,7 +134,7 @@ export const targetSchema = z
       })
       .optional()
       .describe(
-        "How to start the service for `load`. An overloaded service can keep a request in its queue for longer than a short retention",
+        "How to start the service for `load`. Under overload, it can keep a request in its queue for longer than a short retention",
       ),
     redact: z
       .array(field)
