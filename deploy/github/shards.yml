@@ -1,5 +1,5 @@
 # One run in four shards. Copy this file to .github/workflows/ of a project that has installed Idemproof, and make the
-# job `merge` the required check. See docs/reference/shards.md.
+# job `merge` the required check. See docs/guides/shards.md.
 name: idemproof
 on: [push, pull_request]
 permissions: { contents: read }

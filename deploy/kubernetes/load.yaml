@@ -1,5 +1,5 @@
 # One load from four pods against one service. run.sh starts this Job and merges its results.
-# See docs/reference/shards.md.
+# See docs/guides/shards.md.
 apiVersion: batch/v1
 kind: Job
 metadata:

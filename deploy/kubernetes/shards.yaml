@@ -1,4 +1,4 @@
-# One run in four shards. run.sh starts this Job and merges its results. See docs/reference/shards.md.
+# One run in four shards. run.sh starts this Job and merges its results. See docs/guides/shards.md.
 apiVersion: batch/v1
 kind: Job
 metadata:

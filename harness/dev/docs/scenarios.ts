@@ -21,7 +21,7 @@ const SHARED_NEEDS = [
   ],
   ["`start` with two replicas and a store without TLS", "proxy", "`start` with two replicas and a store without TLS"],
   ["`start`, and work after the response", "a job", "`start`, and work after the response"],
-  ["a failpoint", "phase", "a phase that the store proxy has learned, or a [failpoint](hooks.md#failpoints)"],
+  ["a failpoint", "phase", "a phase that the store proxy has learned, or a [failpoint](faults.md#failpoints)"],
 ] as const;
 
 /** Wordings that a table needs to say more plainly. */

@@ -10,15 +10,27 @@ export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";
 const INTRODUCTION = `# Tolerances
 
 A server error or a timeout fails a run, unless one of these explanations has evidence. \`--verbose\` counts them under \`errors excused\`.
-The limits that a service meets follow, with times in milliseconds. \`${TOLERANCES_SOURCE}\` also has the internal margins.`;
+Their bounds follow, with times in milliseconds. \`${TOLERANCES_SOURCE}\` has all other margins.`;
 
-const PUBLISHED = /^(Faults|Recovery|Slow machines|Repeats|Leases, retention, and clocks|Retries)\n/;
+interface Margin {
+  readonly name: string;
+  readonly value: string;
+  readonly reason: string;
+}
 
 export function tolerancesPage(): string {
   const [, ...sections] = readFileSync(join(packageRoot, TOLERANCES_SOURCE), "utf8").split(/^\/\/ /m);
-  const limits = sections.filter((one) => PUBLISHED.test(one)).map(section);
+  const margins = sections.flatMap(marginsIn);
+  const namedIn = (texts: readonly string[]) => margins.filter(({ name }) => texts.join().includes(code(name)));
+  const rules = Object.values(EXCUSES);
+  const bounds = namedIn([...rules, ...namedIn(rules).map(({ reason }) => reason)]);
+  const rows = bounds.map(({ name, value, reason }) => [code(name), value, text(reason)]);
   const excuses = Object.entries(EXCUSES).map(([id, rule]) => [code(id), withLinks(rule)]);
-  return [INTRODUCTION, table(["Explanation", "Evidence and bound"], excuses), ...limits].join("\n\n");
+  return [
+    INTRODUCTION,
+    table(["explanation", "evidence and bound"], excuses),
+    table(["bound", "value", "reason"], rows),
+  ].join("\n\n");
 }
 
 /** A rule may link to a page of the manual. */
@@ -26,13 +38,11 @@ function withLinks(rule: string): string {
   return text(rule).replace(/\\\[(\w+)\\\]\(/g, "[$1](");
 }
 
-function section(source: string): string {
-  const [heading] = source.split("\n", 1);
-  const rows = [...source.matchAll(/(?:\/\*\*([\s\S]*?)\*\/\n)?export const (\w+) = (.+);/g)].map(
+function marginsIn(source: string): readonly Margin[] {
+  return [...source.matchAll(/(?:\/\*\*([\s\S]*?)\*\/\n)?export const (\w+) = (.+);/g)].map(
     ([, reason, name = "", value = ""]) => {
       if (reason === undefined) throw new Error(`${name} in ${TOLERANCES_SOURCE} needs a doc comment with its reason`);
-      return [code(name), value.replaceAll("_", ","), text(reason.replaceAll(/\s*\n \*?/g, "").trim())];
+      return { name, value: value.replaceAll("_", ","), reason: reason.replaceAll(/\s*\n \*?/g, "").trim() };
     },
   );
-  return `## ${heading}\n\n${table(["Name", "Value", "Reason"], rows)}`;
 }

@@ -47,7 +47,7 @@ test("the zoo fails if a caught target gets another repair than it declares, or 
 });
 
 test("the manual lists each repair once, with the recipe and the facts that it requires", async () => {
-  const page = await readFile(join(packageRoot, "docs", "reference", "repairs.md"), "utf8");
+  const page = await readFile(join(packageRoot, "docs", "contributors", "repairs.md"), "utf8");
   const rows = allRepairs.map(({ id, title, requires, recipe = {} }) => {
     const needs = [
       ...(recipe.with ?? []),
