@@ -17,7 +17,7 @@ export interface TrialPlan {
   /** The event of the setup that is kept back, until a step delivers it. */
   readonly withheld?: string;
   /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
-  readonly start?: { readonly after: string } | { readonly repeats: number };
+  readonly start?: { readonly after: string } | NearLimit;
   /** Only on a checkpoint: the clean sequences that it may equal. Default: those that explain its responses. */
   readonly expects?: readonly (readonly string[])[];
 }
@@ -80,4 +80,16 @@ export interface GroupSearch {
 /** Two handlers are at work at once. */
 export function isOverlap(step: ObjectStep): boolean {
   return step.do === "fail" ? step.hasDuplicate === true : step.do !== "deliver" || step.members.length > 1;
+}
+
+/** A number in the body of a request is so many times larger than in the recording. */
+export interface RaisedAmount {
+  readonly field: string;
+  readonly times: number;
+}
+
+/** After so many requests, the service accepts only one more. */
+export interface NearLimit {
+  readonly repeats: number;
+  readonly raised?: RaisedAmount;
 }

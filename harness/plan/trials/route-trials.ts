@@ -64,6 +64,19 @@ export function jobRaces({ member, points }: Handler, isQuick: boolean): readonl
   return [...due].map(({ at }) => trialOf("interleaving", [{ do: "overtake", members: [member], at }]));
 }
 
+/** The job of one request has read what the job of another one writes. It waits while that request and its job run. */
+export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): readonly TrialPlan[] {
+  const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement && !at.isImplicit);
+  const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
+  // The commands of a queue name no table.
+  const isCheck = (one: HeardPoint): boolean =>
+    one.at.kind === "read" && !one.tables.includes("*") && conflicts(one, theirs);
+  const due = ours.flatMap((one, index) => (isCheck(one) ? (ours[index + 1] ?? []) : []));
+  return sampled(due, isQuick).map(({ at }) =>
+    trialOf("interleaving", [{ do: "overtake", members: [held.member, other.member], at }]),
+  );
+}
+
 export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
   const faults = sampled(points, isQuick).flatMap(({ at, isDurable }): readonly HandlerFault[] => [
     // The scripts of a queue are not the code of the service.

@@ -8,8 +8,8 @@ import type { ReportedViolation } from "../report.ts";
 import { deedsOf } from "../trace/deeds.ts";
 import { hasSameValues } from "../trace/keyless-remarks.ts";
 import { redoneAfterError } from "../trace/route-remarks.ts";
-import { staleReads } from "../trace/stale-reads.ts";
-import { type Deed, isAt, isCall, isChange, isLasting, isStatement, rowsOf } from "../trace/timeline.ts";
+import { isIncrement, staleReads } from "../trace/stale-reads.ts";
+import { type Deed, isAt, isCall, isChange, isLasting, isSameActor, isStatement, rowsOf } from "../trace/timeline.ts";
 import type { FailedTrial } from "./failed-trial.ts";
 
 type Advice = NonNullable<ReportedViolation["advice"]>;
@@ -35,7 +35,6 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   "other-request": [partialFingerprint],
 };
 
-const INCREMENT = /\bset (\w+) ?= ?\1 ?[+-]/;
 const QUOTED_CHARACTERS = { wanted: 100, most: 200 };
 
 export function routeAdvice(failed: FailedTrial): Advice | undefined {
@@ -89,14 +88,21 @@ function unlockedRead({ deeds, group, trial }: Seen): ReturnType<Rule> {
     ),
   );
   // A read of the user before the transaction cannot spoil an increment. A read inside it that leads to a new state can.
-  const guards = checks.filter(({ read, missed }) => read.step.staysOpen || !INCREMENT.test(missed.step.text));
-  const hasGuard = guards.some(({ read, missed }) => read.step.staysOpen && !INCREMENT.test(missed.step.text));
+  const guards = checks.filter(({ read, missed }) => read.step.staysOpen || !isIncrement(missed));
+  const hasGuard = guards.some(({ read, missed }) => read.step.staysOpen && !isIncrement(missed));
   const [stale, ...others] = hasGuard ? guards : checks.length > 0 ? checks : all;
   if (stale === undefined || others.some(({ read }) => read.step.text !== stale.read.step.text)) return undefined;
   const { read, missed } = stale;
   if (!/^(select|with)\b/.test(read.step.text)) return undefined;
   const facts = [`${quoted(read)} takes no lock, and runs before ${quoted(missed)} is committed.`];
-  if (rowsOf(read.step) && (group.restored.isScheduled || (read.step.isBackground && trial.end.isInJob)))
+  const hasItem = deeds.some(
+    (one) =>
+      isStatement(one) &&
+      isSameActor(one, read) &&
+      one.step.at < read.step.at &&
+      (one.step.text.includes("skip locked") || (one.step.isBackground && isChange(one))),
+  );
+  if (rowsOf(read.step) && !hasItem && (group.restored.isScheduled || (read.step.isBackground && trial.end.isInJob)))
     return {
       id: "claim-each-item",
       about: read.step,

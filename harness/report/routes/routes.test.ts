@@ -168,6 +168,18 @@ test("a race is blamed on the read in its transaction, and not on the read of th
   expect(advice?.facts).toEqual([expect.stringMatching(/^`select \* from orders` takes no lock/)]);
 });
 
+test("a race is not blamed on a read that has found its row, and only missed a new one", () => {
+  const reads = (request: 0 | 1) =>
+    ["sessions", "orders"].map((table) => [request, `select * from ${table}`, { result: "SELECT 1" }] as const);
+  const writes = (request: 0 | 1) =>
+    [
+      [request, "insert into sessions values (?)"],
+      [request, "update orders set status = ?"],
+    ] as const;
+  const { advice } = failureOf({ ...RACE, statements: [...reads(0), ...reads(1), ...writes(1), ...writes(0)] }) ?? {};
+  expect(advice?.facts).toEqual([expect.stringMatching(/^`select \* from orders` takes no lock/)]);
+});
+
 test("many routes that no journey reaches are one line in the short views", () => {
   const reportWith = (length: number) =>
     reportOfRoutes([{ ...PAY, unreached: Array.from({ length }, (_, index) => `POST /r${index}`) }]);

@@ -9,26 +9,36 @@ export interface StaleRead {
   readonly missed: Deed<TracedStatement>;
 }
 
-/** Only of an actor that took no lock, and whose later writes were not stopped by a condition. */
+/** Its one row stands for many, so a new row can change it. */
+const OF_MANY_ROWS = /\b(count|sum|max|min|exists) ?\(|\border by\b/;
+
+/** A read that has found its one row rarely cares about a new row. It counts only if no other read explains the race. */
 export function staleReads(deeds: readonly Deed[]): readonly StaleRead[] {
+  const all = unguardedReads(deeds);
+  const likely = all.filter(
+    ({ read, missed }) =>
+      rowsOf(read.step) !== 1 ||
+      OF_MANY_ROWS.test(read.step.text) ||
+      !/^insert\b(?!.*\bupdate\b)/.test(missed.step.text),
+  );
+  return likely.some(({ missed }) => !isIncrement(missed)) ? likely : all;
+}
+
+export function isIncrement({ step }: Deed<TracedStatement>): boolean {
+  return /\bset (\w+) ?= ?\1 ?[+-]/.test(step.text);
+}
+
+/** Only of an actor that took no lock, and whose later writes were not stopped by a condition. */
+function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
   const statements = deeds.filter(isStatement);
   const endOf = ({ step, end = step }: Deed): number => end.endedAt ?? Infinity;
   return statements.flatMap((read) => {
-    const { kind, at, endedAt, reads, text, transaction } = read.step;
+    const { kind, at, endedAt, text } = read.step;
     if (kind !== "read" || endedAt === null || read.makers.length > 1) return [];
     const isOfJob = read.makers.length === 0;
     const own = deeds.filter((one) => isSameActor(one, read));
-    const locks = own
-      .filter(isStatement)
-      .filter(
-        (one) =>
-          one.step.at <= at &&
-          (isLock(one) ||
-            (isChange(one) &&
-              one.step.transaction === transaction &&
-              one.step.writes.some((table) => reads.includes(table)))),
-      );
-    if (locks.length > 0 || / for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
+    const isGuarded = own.filter(isStatement).some((one) => one.step.at <= at && guards(one, read.step));
+    if (isGuarded || / for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
     if (
       !isOfJob &&
@@ -51,4 +61,12 @@ export function staleReads(deeds: readonly Deed[]): readonly StaleRead[] {
     });
     return missed ? { read, missed } : [];
   });
+}
+
+function guards(earlier: Deed<TracedStatement>, read: TracedStatement): boolean {
+  const { text, reads, writes, transaction } = earlier.step;
+  const isRead = (table: string): boolean => read.reads.includes(table);
+  // Such a lock lets the other one go on with another row.
+  if (isLock(earlier)) return !text.includes("skip locked") || [...reads, ...writes].some(isRead);
+  return isChange(earlier) && transaction === read.transaction && writes.some(isRead);
 }

@@ -18,6 +18,7 @@ const PARTS = {
   database: /(_NAME|DBNAME|_DB|DATABASE)$/,
 };
 const WHOLE = /(URL|URI|DSN|CONN(ECTION)?(_?STR(ING)?)?)$/;
+const DRIVER_NAME = /^(pg|pgsql|postgres(ql)?|mysql2?|mariadb|sqlite3?)$/;
 const OTHER_STORE = /REDIS|VALKEY|MONGO|CLICKHOUSE|INFLUX|NEO4J|COUCH|ORACLE|MSSQL|SNOWFLAKE/;
 /** A second server on a developer's machine has one of the next ports. */
 const USUAL_PORTS = [
@@ -51,6 +52,8 @@ export function storeValue(name: string, value: string, usual: SqlKind, drivers:
   if (store === false) return undefined;
   // In spite of its name, such a variable holds no URL.
   if (store === "redis" && /^[\w.-]*:\d+$/.test(value)) return "${redis.host}:${redis.port}";
+  // It chooses a driver, and holds no address.
+  if (WHOLE.test(name) && DRIVER_NAME.test(value)) return undefined;
   if (WHOLE.test(name)) return store === "redis" || store === "amqp" ? `\${${store}}` : sqlUrl(store, "", drivers);
   const hasPort = /ADDR(ESS)?$/.test(name) || (PARTS.host.test(name) && /:\d+$/.test(value));
   if (hasPort && store !== "sqlite") return `\${${store}.host}:\${${store}.port}`;
@@ -105,5 +108,6 @@ function sqlUrl(kind: SqlKind, value: string, { urlOf }: Drivers): string {
 
 /** The drivers decide, unless there are several and the project's addresses name one of them. */
 export function usualKind(values: readonly string[], { libraries }: Drivers): SqlKind {
-  return values.map(kindIn).find(Boolean) ?? sqlKindOf(libraries) ?? "postgres";
+  const named = values.find((value) => DRIVER_NAME.test(value)) ?? "";
+  return values.map(kindIn).find(Boolean) ?? sqlKindOf(libraries) ?? sqlKindOf(named) ?? "postgres";
 }

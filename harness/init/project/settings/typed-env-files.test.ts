@@ -89,3 +89,10 @@ test.each([
   const variables = variablesFor([{ name, fallback }], [assigned], { libraries: "" }, true);
   expect(variables.map((one) => one.value)).toEqual(values);
 });
+
+test("a variable that names a driver keeps its value, and chooses the store", () => {
+  expect(proposed("DB_CONNECTION=mysql\nDB_HOST=localhost")).toEqual({
+    DB_CONNECTION: "mysql",
+    DB_HOST: "${mysql.host}",
+  });
+});

@@ -160,6 +160,11 @@ class Rival {
     const [play, member] = [this.#play, this.#member];
     const { target, quietMs } = play.setting;
     let isDone = member === undefined;
+    const { length } = target.gate.heard;
+    // A request that has committed something may have a job of its own, which must meet the held one.
+    const needsPolls = (): boolean =>
+      member === undefined ||
+      (play.end.isInJob === true && target.gate.heard.slice(length).some((one) => one.isDurable));
     if (member === undefined) target.polls.wrote([ANY_TABLE]);
     else {
       this.ended = play.send([member], replica).finally(() => {
@@ -170,14 +175,17 @@ class Rival {
     }
     const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
     const isOver = async (): Promise<boolean> => {
-      if (isDone && target.isSettled(quietMs - QUIET_MS, member === undefined ? POLL_MS_MAX : 0)) return true;
+      if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
       // Not every store tells its lock waits, and a lock may be in the process.
       return play.wasBlocked || (!isDone && target.gate.silentMs > HOLD_MS.least + tookMs);
     };
     await until(
       isOver,
-      Math.max(member === undefined || quietMs > QUIET_MS ? HOLD_MS.most : 2 * HOLD_MS.least, 4 * tookMs),
+      Math.max(
+        member === undefined || play.end.isInJob || quietMs > QUIET_MS ? HOLD_MS.most : 2 * HOLD_MS.least,
+        4 * tookMs,
+      ),
     );
   }
 }

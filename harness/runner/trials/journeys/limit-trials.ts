@@ -1,27 +1,38 @@
 /** A smoke test stays below each limit. So the request is repeated until it is refused, and two race for the last place. */
 import { counted } from "../../../core/counted.ts";
+import type { NearLimit } from "../../../model/run/trial-plan.ts";
 import { burstTrials, heldTrials, sequenceTrial } from "../../../plan/trials/route-trials.ts";
-import { handlerOf, tryHolds } from "../checkpoints/own-trials.ts";
+import { type Extent, handlerOf, tryHolds } from "../checkpoints/own-trials.ts";
 import type { Play } from "../checkpoints/play.ts";
 import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
 import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
+import { raisedAmountsOf, withRaised } from "./raised-amounts.ts";
 import { siblingsOf } from "./siblings.ts";
 
-/** A limit that lies further away is not looked for. */
+/** A limit that lies further away needs a larger amount. */
 const REPEATS_MAX = { quick: 12, whole: 50 };
 
 export const tryLastAllowed: Phase = async (route, extent) => {
+  if (route.run.hasFailed("interleaving") || (await siblingsOf(route)) === null) return;
+  const most = REPEATS_MAX[extent.isQuick ? "quick" : "whole"];
+  const accepted = await acceptedOf(route, most);
+  // With one place, the earlier races were for it.
+  if (accepted <= 1) return;
+  if (accepted < Infinity) return raceForLast(route, { repeats: accepted - 1 }, extent);
+  for await (const raised of raisedAmountsOf(route)) {
+    const repeats = (await acceptedOf(withRaised(route, raised), most)) - 1;
+    if (repeats >= 0 && repeats < Infinity) return raceForLast(route, { repeats, raised }, extent);
+  }
+};
+
+async function raceForLast(route: JourneyRoute, limit: NearLimit, extent: Extent): Promise<void> {
   const { run } = route;
   const { plays } = run;
-
-  if (run.hasFailed("interleaving") || (await siblingsOf(route)) === null) return;
-  const repeats = (await acceptedOf(route, REPEATS_MAX[extent.isQuick ? "quick" : "whole"])) - 1;
-  // With one place, the earlier races were for it.
-  if (repeats < 1 || repeats === Infinity) return;
-  const start = await startAfterRepeats(route, repeats);
-  const [one, other] = [await nthOf(route, repeats + 1), await nthOf(route, repeats + 2)];
+  const { one, other, ...start } = await startNear(route, limit);
   if ((await plays.of([one], start)).play.open.length > 0) return;
-  await plays.of([one, other], start);
+  const both = await plays.of([one, other], start);
+  // An error may only mean that the service was not made for such amounts.
+  if (limit.raised && both.trial.end.responses.at(-1)?.reading !== "refusal") return;
   // The refusal must leave nothing.
   const refused = sequenceTrial("repeat", [one, other], { expects: [[one]] });
   const handler = await handlerOf(run, one, start);
@@ -33,17 +44,21 @@ export const tryLastAllowed: Phase = async (route, extent) => {
     ours,
     extent,
   );
-};
+}
 
-/** Makes the checkpoint after so many requests. */
-export async function startAfterRepeats(route: JourneyRoute, repeats: number) {
+/** Makes the checkpoint after so many requests, and names the next two. */
+export async function startNear(recorded: JourneyRoute, start: NearLimit) {
+  const { repeats, raised } = start;
+  const route = raised ? withRaised(recorded, raised) : recorded;
   const { plays } = route.run;
-  const story = `when ${counted(repeats, "such request")} had left room for one more`;
+  const story =
+    repeats === 0
+      ? "when there was room for one"
+      : `when ${counted(repeats, "such request")} had left room for one more`;
   await acceptedOf(route, repeats);
   await plays.target.settle(plays.quietMs, POLL_MS_MAX);
   plays.checkpoints.set(story, await plays.target.checkpoint());
-  for (const number of [repeats + 1, repeats + 2]) await nthOf(route, number);
-  return { story, start: { repeats } };
+  return { story, start, one: await nthOf(route, repeats + 1), other: await nthOf(route, repeats + 2) };
 }
 
 /** Infinity: none was refused. */

@@ -6,6 +6,7 @@ import {
   type Handler,
   heldTrials,
   sequenceTrial,
+  twoJobTrials,
 } from "../../../plan/trials/route-trials.ts";
 import { changedRows, holds } from "../checkpoints/checkpoint.ts";
 import { type Extent, handlerOf, tryAll, tryHolds } from "../checkpoints/own-trials.ts";
@@ -83,6 +84,8 @@ async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Exten
   );
   await tryHolds(run, holds, ours, extent);
   if (works && !isTwin) await tryHolds(run, heldTrials(ofRequest(theirs), ours, extent.isQuick), theirs, extent);
+  if (works) await tryHolds(run, twoJobTrials(ours, theirs, extent.isQuick), ours, extent);
+  if (works && !isTwin) await tryHolds(run, twoJobTrials(theirs, ours, extent.isQuick), theirs, extent);
   if (works && !ours.points.some(({ at }) => at.statement && at.kind === "write"))
     await tryAll(run, burstTrials(ours, other));
   return true;
@@ -142,7 +145,6 @@ function rowsOf(request: JourneyRequest): ReadonlySet<string> {
   return rows;
 }
 
-/** A quick or a whole run holds a job in the trials of its own route. */
 function ofRequest({ member, points }: Handler): Handler {
   return { member, points: points.filter(({ at }) => !at.isLate) };
 }

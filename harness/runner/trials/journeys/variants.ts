@@ -1,12 +1,10 @@
-/** Copies of a recorded request with one thing changed. No other trial sends bytes that the test has not sent. */
-import { parseJson, valueAt } from "../../../core/json.ts";
-import { withValue } from "../../../core/payload-text.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isSecretHeader } from "../../../model/target/secret-names.ts";
 import { changedRows } from "../checkpoints/checkpoint.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
-import { changed, fieldsOf, headersOf, wholeBodyOf, withReplaced } from "./exact-request.ts";
+import { bodyFieldsOf } from "./body-fields.ts";
+import { changed, fieldsOf, headersOf, withReplaced } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 const FIELDS_MAX = 24;
@@ -15,26 +13,12 @@ const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZ
 
 /** The same key with another value, for each field of the body. */
 export function withOtherFields(one: JourneyRequest): readonly FixedRequest[] {
-  const text = wholeBodyOf(one.request);
-  const document = parseJson(text);
-  const isForm = /urlencoded/.test(one.request.headers["content-type"] ?? "");
-  const ofJson = [...fieldsOf(one.request).keys()].flatMap((pointer) => {
-    const value = valueAt(document, pointer) ?? one.key;
-    return String(value) === one.key
-      ? []
-      : { field: pointer.slice(1), body: withValue(text, pointer, otherValue(value)) };
-  });
-  const pairs = isForm ? [...new URLSearchParams(text)] : [];
-  const ofForm = pairs.flatMap(([field, value], at) =>
-    value === one.key
-      ? []
-      : { field, body: String(new URLSearchParams(pairs.with(at, [field, String(otherValue(value))]))) },
-  );
-  return [...ofJson, ...ofForm]
+  return bodyFieldsOf(one.request)
+    .filter(({ value }) => String(value) !== one.key)
     .slice(0, FIELDS_MAX)
-    .map(({ field, body }) => ({
-      ...copyOf(one, `with another ${field}`, changed(one.request, { body: Buffer.from(body) })),
-      otherField: field,
+    .map(({ name, value, set }) => ({
+      ...copyOf(one, `with another ${name}`, set(otherValue(value))),
+      otherField: name,
     }));
 }
 
