@@ -25,29 +25,94 @@ export interface ServiceTrouble {
   readonly isLate?: boolean;
 }
 
-/** Code decides by these, and not by the message. */
-interface FailureFacts {
-  readonly service?: ServiceTrouble | undefined;
-  /** The command of `start` that has failed, such as `install`. Default: that of its cause. */
-  readonly step?: string | undefined;
-  /** The response that a plain request got in place of a success, and the start of the message that says so. */
-  readonly refusal?: { readonly status: number; readonly words: string } | undefined;
+/** The response that a request got in place of a success. */
+export interface Refusal {
+  /** 0: there was none. */
+  readonly status: number;
+  /** The response in one short line. */
+  readonly shown: string;
+  /** `first`: the first try of `init`. `repeat`: it had worked before. `setup`: a login or a step of a `setup`. */
+  readonly of?: "first" | "repeat" | "setup";
+  /** The operation whose plain request got it at the beginning of a run. */
+  readonly endpoint?: string | undefined;
 }
 
+/** What the log of a failed command suggests. */
+export interface LikelyFix {
+  readonly text: string;
+  /** The form in which the driver takes the address of its database. */
+  readonly address?: string;
+  readonly variable?: { readonly name: string; readonly value: string };
+}
+
+/** What the service tried to use outside its sandbox. */
+export interface Blocked {
+  readonly kind: string;
+  /** An address, a path, or a program. */
+  readonly subject: string;
+  /** Where the project names it, such as `.env:3`. */
+  readonly places: readonly string[];
+  readonly text: string;
+}
+
+type FailureFacts = Partial<Omit<Failure, keyof Error | "code" | "headline">>;
+
+/** Code decides by its fields, and never by its message. Each but `service` defaults to that of its cause. */
 export class Failure extends Error {
   readonly code: FailureCode;
   readonly service: ServiceTrouble | undefined;
-  readonly step: FailureFacts["step"];
-  readonly refusal: FailureFacts["refusal"];
+  /** The command of `start` that has failed, such as `install`. */
+  readonly step: string | undefined;
+  /** That of the command or replica. Null: a signal ended it. */
+  readonly exitCode: number | null | undefined;
+  /** The last lines that the service, a command, or a test wrote. */
+  readonly log: string | undefined;
+  readonly fix: LikelyFix | undefined;
+  readonly refusal: Refusal | undefined;
+  /** A login or a `setup` has failed. */
+  readonly isOfSetup: boolean;
+  /** The part of the message that guesses at the cause of a refusal, with the punctuation before it. */
+  readonly guess: string | undefined;
+  /** The lines of the message that say how to go on. */
+  readonly ways: readonly string[];
+  readonly blocks: readonly Blocked[];
 
   constructor(code: FailureCode, message: string, options?: ErrorOptions & FailureFacts) {
     super(withUserPaths(message), options);
+    const facts: FailureFacts = options?.cause instanceof Failure ? { ...options.cause, ...options } : { ...options };
     this.name = "Failure";
     this.code = code;
     this.service = options?.service;
-    this.step = options?.step ?? (options?.cause instanceof Failure ? options.cause.step : undefined);
-    this.refusal = options?.refusal;
+    this.step = facts.step;
+    this.exitCode = facts.exitCode;
+    this.log = facts.log && withUserPaths(facts.log);
+    this.fix = facts.fix;
+    this.refusal = facts.refusal;
+    this.isOfSetup = facts.isOfSetup ?? false;
+    this.guess = facts.guess;
+    this.ways = facts.ways ?? [];
+    this.blocks = facts.blocks ?? [];
   }
+
+  /** The first line of the message. */
+  get headline(): string {
+    return this.message.split("\n")[0] ?? "";
+  }
+}
+
+/** Replaces the guess in its message. By default, none is left. */
+export function withGuess(cause: Failure, guess = ""): Failure {
+  if (!cause.guess) return cause;
+  const message = cause.message.replace(cause.guess, () => guess);
+  return new Failure(cause.code, message, { cause, service: cause.service, guess });
+}
+
+export function gotServerError({ refusal }: Failure): boolean {
+  return refusal !== undefined && refusal.status >= 500;
+}
+
+export function isUnauthorized({ refusal }: Failure): boolean {
+  return refusal?.status === 401 || refusal?.status === 403;
 }
 
 /** The message of anything that was thrown. */

@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { burst } from "../burst/burst.ts";
 import { lossInWords } from "../burst/send-once.ts";
-import { Failure } from "../core/fail.ts";
+import { Failure, type Refusal } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
 import { retryAfterMs } from "../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
@@ -17,6 +17,7 @@ import type { Values } from "../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder, type BuiltAttempt } from "../runner/sending/attempt-builder.ts";
+import { setupFailure } from "../runner/sending/caller-request.ts";
 import type { CallerSessions } from "../runner/sending/caller-sessions.ts";
 import { SentNames } from "../runner/sending/sent-names.ts";
 import { SharedSessions } from "./shared-sessions.ts";
@@ -105,7 +106,11 @@ export class Client {
     const { setup } = this.operation;
     if (setup === undefined) return;
     this.traffic.sent += Object.keys(setup).length;
-    await this.#sessions.setUp(this.#defaults.caller, setup, { place: "setup", tries: 2 }, { operation: randomUUID() });
+    await this.#sessions
+      .setUp(this.#defaults.caller, setup, { place: "setup", tries: 2 }, { operation: randomUUID() })
+      .catch((error: unknown) => {
+        throw setupFailure(error, "cannot create the data that it needs");
+      });
   }
 
   /** Runs the `setup` of a new operation. `marks`: what may name that operation in a table, by the name of the step. */
@@ -160,8 +165,10 @@ export class Client {
       if (status !== 429 && !isExpired) return exchange;
       this.traffic.repeats += 1;
       if (this.traffic.repeats > REPEATS_MAX) {
-        const advice = isExpired ? "raise the limits of this caller for the test" : this.traffic.limit.advice;
-        throw new Failure("not-ready", `requests got ${exchange.shown} again and again: ${advice}`);
+        const advice = isExpired ? "raise the limits of this user for the test" : this.traffic.limit.advice;
+        throw new Failure("not-ready", `requests got ${exchange.shown} again and again: ${advice}`, {
+          refusal: { status, shown: exchange.shown },
+        });
       }
       if (isExpired) await this.#sessions.renew(plan.caller);
       else this.traffic.limit.allowWait(exchange.answer);
@@ -235,6 +242,10 @@ export class Client {
       body: { text: lossInWords(clean, timeoutOf(this.traffic)), bytes: 0 },
     };
   }
+}
+
+export function refusalOf({ answer, shown }: Exchange, of: "first" | "repeat"): Refusal {
+  return { status: answer.status, shown, of };
 }
 
 /** The status and the sentence of a refusal, in one short line. Status 0: there was no response. */

@@ -42,6 +42,9 @@ export class RateLimit {
   allowWait(response: Responded): void {
     this.notice();
     this.#waitedMs += retryAfterMs(response);
-    if (this.isSpent) throw new Failure("not-ready", `requests got 429 again and again: ${this.advice}`);
+    if (this.isSpent)
+      throw new Failure("not-ready", `requests got 429 again and again: ${this.advice}`, {
+        refusal: { status: 429, shown: "429" },
+      });
   }
 }

@@ -117,11 +117,11 @@ export class Dialog implements Disposable {
   /** After a refusal. `asked`: a login with `${env:NAME}` for each answer. Null: the user gave no credentials. */
   async caller(refusal: string, asked: Written | undefined): Promise<Written | null> {
     if (this.#lines === undefined || this.#hasNoHeader) return null;
-    process.stderr.write(`${oneLine(refusal.replace(/, expected a 2xx.*/, ""))}\n`);
+    process.stderr.write(`${oneLine(refusal)}\n`);
     process.stderr.write("the file will hold your answers as they are. For a real secret, write ${env:NAME}\n");
     if (asked?.["login"] === undefined) {
       const caller = await this.#ask(
-        "Which header identifies a caller, such as authorization: Bearer abc? [none]",
+        "Which header identifies a user, such as authorization: Bearer abc? [none]",
         null,
         (response) => {
           const line =

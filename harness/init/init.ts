@@ -24,7 +24,6 @@ import { wantsJourneys } from "./journeys/wanted-journeys.ts";
 import type { InitSource } from "./operations/choices.ts";
 import { initCommands } from "./operations/commands.ts";
 import { initOperations } from "./operations/operations.ts";
-import { adviceFor } from "./operations/runnable.ts";
 import { foundSource, initSource, webhookRoute } from "./operations/source.ts";
 import { withStart } from "./operations/trial.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./options.ts";
@@ -45,7 +44,7 @@ import { initDeliveries, initFoundWebhooks } from "./webhooks/deliveries.ts";
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
 const NO_PROJECT =
-  "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>' or --url <url>";
+  "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>'";
 
 export function initCommand(): Command {
   return addInitOptions(
@@ -67,7 +66,7 @@ export function initCommand(): Command {
     const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
     process.stdout.write(`${withoutEnvironment(text)}\n`);
     if (found.refusal !== undefined)
-      throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${adviceFor(found.refusal)}`));
+      throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${found.advice}`));
   });
 }
 
@@ -123,8 +122,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
     ...place
   } = placeOf(options, partial, service, origin, output.path) ?? {};
   const isTried = "place" in place;
-  if (!isTried && !namesRequest)
-    throw new Failure("usage", traffic ? NO_PROJECT.replace(" or --url <url>", "") : NO_PROJECT);
+  if (!isTried && !namesRequest) throw new Failure("usage", traffic ? NO_PROJECT : `${NO_PROJECT} or --url <url>`);
   if (!isTried && options.database !== undefined)
     throw new Failure("usage", "found --database without --url or --start, expected one of them too");
   const given: Given = { ...basicsOf(partial, output), ...place, caller: asked.caller };
@@ -197,7 +195,8 @@ async function initRequests(given: Given, started: Started, { options, output, d
   if (source.problem !== undefined || first === undefined) {
     if (!words.namesRequest && words.traffic === null && commandNamesIn(given.own).length > 0)
       return initCommands(known, notes, { options, output, check, readyPaths });
-    throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
+    const failure = new Failure("usage", source.problem ?? "found no request that writes", { cause: source.cause });
+    throw await output.failure(failure, known, source);
   }
   const trial = {
     given: known,

@@ -8,12 +8,9 @@ import { withoutEnvironment } from "../model/target/secrets.ts";
 import type { InitSource } from "./operations/choices.ts";
 import type { PartialFile } from "./partial.ts";
 import { leftOutOf, problemsOf } from "./proposal/left-out.ts";
-import type { Given } from "./proposal/proposal.ts";
+import type { Given, LeftOut } from "./proposal/proposal.ts";
 import { draftText, isDraft, isUneditedDraft, type Operation } from "./proposal/target-text.ts";
 import { withInitBlocks } from "./start/sandbox.ts";
-
-/** The lines of a message that explain a block of the sandbox, or a check of `init`. */
-const WAY_ON = /^(the sandbox blocked|the service tried to connect| {2}(Either|Or, if|If|Let it|Stop that) )/;
 
 const STOPPED = "init stopped before it had finished this one";
 
@@ -74,14 +71,14 @@ export class Output {
     { candidates, leftOut = [], webhooks = [] }: Pick<InitSource, "candidates" | "leftOut" | "webhooks">,
     notes: readonly string[],
     comments: readonly Operation[] = [],
-    problems: readonly string[] = [],
+    problems: readonly LeftOut[] = [],
   ): Promise<void> {
     const kept = candidates.filter(({ isNamed }, index) => isNamed || index === 0);
     const operations = kept.map(({ name, samples }) => ({ name, sample: samples[0] }));
     const others = [
       ...leftOutOf(
         candidates.filter((one) => !kept.includes(one)),
-        problems.map(withoutEnvironment),
+        problems.map(({ line, why }) => ({ line, why: withoutEnvironment(why) })),
         STOPPED,
       ),
       ...leftOut.filter(({ line }) => !candidates.some((one) => one.line === line)),
@@ -107,22 +104,17 @@ export class Output {
     given: Given,
     source: Pick<InitSource, "candidates" | "notes" | "leftOut" | "webhooks">,
   ): Promise<Failure> {
-    const message = withoutEnvironment(await withInitBlocks(error, given));
+    const cause = await withInitBlocks(error, given);
+    const facts = { cause, service: error.service };
+    const message = withoutEnvironment(cause.message);
     // A test that fails today must not turn a file that has worked into a draft.
     if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
-      return new Failure(error.code, `${message}\n  ${this.path} was not changed`, { cause: error });
-    const [first = ""] = message.split("\n");
+      return new Failure(error.code, `${message}\n  ${this.path} was not changed`, facts);
     // Without the last lines of the service, which may hold anything.
-    const cause = first.replace(/; its last lines:$/, ". The terminal shows its last lines");
-    const ways = message.split("\n").filter((line, index) => index > 0 && WAY_ON.test(line));
-    await this.leaveDraft(
-      given,
-      source,
-      [`FIX: ${cause}`, ...ways.map((line) => line.trim()), ...source.notes],
-      [],
-      problemsOf(error),
-    );
+    const fix = `FIX: ${cause.headline.replace(/:$/, ": see the terminal")}`;
+    const ways = [...cause.blocks.flatMap(({ text }) => text.split("\n")), ...cause.ways].map((line) => line.trim());
+    await this.leaveDraft(given, source, [fix, ...ways, ...source.notes], [], problemsOf(error));
     const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;
-    return new Failure(error.code, [message, ...source.notes, next].join("\n  "), { cause: error });
+    return new Failure(error.code, [message, ...source.notes, next].join("\n  "), facts);
   }
 }

@@ -24,6 +24,8 @@ export interface Summary {
   readonly additions: readonly string[];
   /** A run of the file cannot begin, because the service refuses this. */
   readonly refusal?: string;
+  /** What to do about that refusal. */
+  readonly advice?: string;
   /** The file needs these variables of the environment, and they were not set when `init` began. */
   readonly variables?: readonly string[];
   /** The file is a draft that has only `start`. */
@@ -31,8 +33,6 @@ export interface Summary {
 }
 
 export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
-
-const REPORTED = /, which a run reports/;
 
 /** `text`: a target file. */
 export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly string[] {
@@ -42,12 +42,7 @@ export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly s
 
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
   const { file, requests, operations, journeys, questions, additions } = summary;
-  const reported = summary.notes.filter((note) => note.startsWith("FOUND") && REPORTED.test(note));
-  const notes = [
-    ...reported.map((note) => note.replace(REPORTED, "")),
-    ...(reported.length === 0 ? [] : [`a run reports ${reported.length === 1 ? "this defect" : "these defects"}`]),
-    ...summary.notes.filter((note) => !reported.includes(note)),
-  ].map(oneLine);
+  const notes = summary.notes.map(oneLine);
   if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
   if (summary.needsRequest) {
     const next = `${ownCommand("init")} ${shellWord(file)} --request 'POST /orders' --body '{"amount": 100}'`;

@@ -3,7 +3,7 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Failure, messageOf } from "../core/fail.ts";
+import { Failure, gotServerError, messageOf } from "../core/fail.ts";
 import { Environment } from "../environment/environment.ts";
 import type { EnvironmentOptions } from "../environment/environment-options.ts";
 import { lastLines } from "../environment/process/reaper.ts";
@@ -45,9 +45,13 @@ export async function firstLook<Result>(
     return await look(environment.target, signal, progress).catch(async (error: unknown) => {
       signal.throwIfAborted();
       const ended = error instanceof Failure ? environment.target.ended() : null;
-      if (ended === null && target.file.start && error instanceof Failure && /\bgot 5\d\d\b/.test(error.message)) {
+      if (ended === null && target.file.start && error instanceof Failure && gotServerError(error)) {
         const lines = redacted(await lastLines(join(logs, "replica-0.log")), secretsOf(target.file));
-        throw new Failure(error.code, `${error.message}\n  the last lines of the service:\n${lines}`, { cause: error });
+        const log = error.log ? `${error.log}\n${lines}` : lines;
+        throw new Failure(error.code, `${error.message}\n  the last lines of the service:\n${lines}`, {
+          cause: error,
+          log,
+        });
       }
       throw ended === null ? error : new Failure("target-lost", `${messageOf(error)}\n  ${ended}`, { cause: error });
     });

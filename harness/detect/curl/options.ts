@@ -7,8 +7,19 @@ export interface CurlOption {
 }
 
 const LONG_NAMES: Readonly<Record<string, string>> = {
-  ...{ A: "user-agent", b: "cookie", d: "data", e: "referer", F: "form", G: "get", H: "header", I: "head" },
-  ...{ K: "config", n: "netrc", T: "upload-file", u: "user", X: "request" },
+  A: "user-agent",
+  b: "cookie",
+  d: "data",
+  e: "referer",
+  F: "form",
+  G: "get",
+  H: "header",
+  I: "head",
+  K: "config",
+  n: "netrc",
+  T: "upload-file",
+  u: "user",
+  X: "request",
 };
 const SHORT_WITH_VALUE = "AbCcDdEeFHKmoPQrTtUuwXxYyz";
 /** From `curl --help all`, without the options of other protocols. */

@@ -9,8 +9,18 @@ const END = /^(\||&|;|\d?>)/;
 const VARIABLE = /^\$\{?([A-Z_][A-Z0-9_]*)\}?$/;
 const ANSI_ESCAPE = /\\(u[\da-f]{1,4}|U[\da-f]{1,8}|[^x0-7])|(?:\\x[\da-f]{1,2}|\\[0-7]{1,3})+/gis;
 const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ n: "\n", r: "\r", t: "\t", a: "\x07", b: "\b", e: "\x1b", f: "\f", v: "\v" },
-  ...{ "'": "'", '"': '"', "\\": "\\", "?": "?" },
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  a: "\x07",
+  b: "\b",
+  e: "\x1b",
+  f: "\f",
+  v: "\v",
+  "'": "'",
+  '"': '"',
+  "\\": "\\",
+  "?": "?",
 };
 
 /** Does the text begin with `curl`, also after a prompt or comment lines? */

@@ -5,7 +5,7 @@ import type { Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 import { isRefusedAlike } from "./refused-alike.ts";
 
-export const RACE = "duplicates at the same moment got different successes";
+const RACE = "duplicates at the same moment got different successes";
 const NEEDS_EFFECTS = ". A run can report that only if it sees the effects, or with `replay.body: verbatim`";
 const DUPLICATES_PER_BURST = 5;
 const BURSTS = 4;
@@ -44,14 +44,16 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
     );
   }
   if (isRace) {
-    responses = withHarm(responses, RACE, "duplicates get different successes", NEEDS_EFFECTS);
+    const actual = "duplicates get different successes";
+    const { seen } = withHarm(responses, RACE, actual, "");
+    responses = { ...withHarm(responses, RACE, actual, NEEDS_EFFECTS), race: { seen } };
   }
   return [responses, ofRetryAfter(conflicts)];
 }
 
 /** For a file whose run sees the effects. */
 export function withEffectsSeen(observation: Observation): Observation {
-  return { ...observation, seen: observation.seen.replace(NEEDS_EFFECTS, "") };
+  return { ...observation, seen: observation.race?.seen ?? observation.seen };
 }
 
 function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchange[]): Observation {

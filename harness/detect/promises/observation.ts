@@ -46,6 +46,8 @@ export interface Observation {
   readonly actual?: unknown;
   /** The refusal that a retry got, and the line that accepts it. */
   readonly refusedRetry?: string;
+  /** Duplicates at the same moment got different successes. Its `seen` is for a file whose run sees the effects. */
+  readonly race?: { readonly seen: string };
   /** Nothing was seen that decides it. */
   readonly isOpen?: true;
   /** Does a contract allow what was seen? Default: it says the same, or lists it among others. */

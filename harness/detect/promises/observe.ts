@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
-import type { Client, Exchange } from "../client.ts";
+import { type Client, type Exchange, refusalOf } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { ofDuplicates } from "./duplicates.ts";
 import { ofKeys } from "./keys.ts";
@@ -25,14 +25,15 @@ export class PlainRequestFailed extends Failure {
   constructor(method: string, exchange: Exchange) {
     super(
       "not-ready",
-      `${method} ${exchange.path} got ${exchange.shown}, expected a success: check the request and its caller`,
+      `${method} ${exchange.path} got ${exchange.shown}, expected a success: check the request and its user`,
+      { refusal: refusalOf(exchange, "repeat") },
     );
     this.exchange = exchange;
   }
 }
 
 const WHY_UNSEEN: Partial<Record<PromiseName, string>> = {
-  "scope.caller": "not tried: it needs a second caller",
+  "scope.caller": "not tried: it needs a second user",
   "scope.endpoint": "not tried: it needs a second operation",
   "scope.query": "not tried: it needs `query`",
   "stored.validation": "not tried: it needs `invalid`",

@@ -1,5 +1,5 @@
 /** Says why a replica is not ready while the run still waits for it. */
-import { messageOf } from "../../core/fail.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { lastLines } from "../process/reaper.ts";
 import { endOfLog, fixLine } from "../start/likely-fix.ts";
@@ -15,7 +15,7 @@ const ERROR_LINE = /(error|exception|\bfatal|\bpanic|refused)\b/i;
 const TRACE_LINE = /^\s*(at |File "|raise |throw |Emitted 'error' event|\(Background on this error)/;
 
 /** The replica listens, and responds with an error. */
-export class NotReadyResponse extends Error {}
+export class NotReadyResponse extends Failure {}
 
 /** Returns what to call after each failed check. A port that is still closed is only progress. */
 export function readinessNews(name: string, onStep: (step: string) => void, fixIn: (log: string) => string | null) {

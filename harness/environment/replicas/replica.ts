@@ -100,8 +100,8 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
   const watch = otherPortWatch(number, options.signal);
   let started: Replica | undefined;
   let elsewhere: OtherPort | null = null;
-  const fixIn = (log: string): string | null => elsewhere?.message ?? likelyFix(log, ports);
-  const news = readinessNews(`replica ${number}`, options.onStep, fixIn);
+  const fixIn = (log: string) => (elsewhere === null ? likelyFix(log, ports) : { text: elsewhere.message });
+  const news = readinessNews(`replica ${number}`, options.onStep, (log) => fixIn(log)?.text ?? null);
   return startOnFreePort({
     ...readinessOf(options, number),
     fixIn,
@@ -191,7 +191,11 @@ class StartedReplica implements Replica {
     const { status } = outcome;
     if (!takesAnyResponse && status !== start.readyStatus && (status < 200 || status > 299)) {
       const body = excerpt(redacted(outcome.body.text, secrets));
-      throw new NotReadyResponse(`${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`);
+      throw new NotReadyResponse(
+        "not-ready",
+        `${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`,
+        { refusal: { status: outcome.status, shown: `${status} ${body}` } },
+      );
     }
     if (this.http2Url === null || (await accepts(Number(this.http2Url.port)))) return;
     throw new Error(`${ready} got a response, but nothing listens at \${http2Port} (${this.http2Url.port})`);

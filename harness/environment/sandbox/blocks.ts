@@ -1,9 +1,10 @@
 /** What the sandbox has blocked for each target, in words. All environments of a run meet the same blocks. */
 
 import { relative, resolve } from "node:path";
-import { Failure } from "../../core/fail.ts";
+import { type Blocked, Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
+import { fixLine } from "../start/likely-fix.ts";
 import { withoutLinks } from "./paths.ts";
 import { addressText, type Block, isLoopback } from "./policy.ts";
 import { type Holder, holderOf } from "./project-search.ts";
@@ -11,7 +12,7 @@ import { type Holder, holderOf } from "./project-search.ts";
 interface Noted {
   readonly block: Block;
   /** Searches the project at the first call. */
-  readonly explain: () => Promise<string>;
+  readonly explain: () => Promise<Blocked>;
 }
 
 /** More would hide the rest of the output. */
@@ -34,11 +35,11 @@ export function noteBlock(target: Target, block: Block): void {
   const subject = block.kind === "address" && isLoopback(block.host) ? String(block.port) : subjectOf(block);
   const earlier = known.get(subject);
   if (earlier !== undefined && (isAbsent(block) || !isAbsent(earlier.block))) return;
-  let text: Promise<string> | undefined;
-  const explain = () => (text ??= explanationOf(block, target));
+  let explained: Promise<Blocked> | undefined;
+  const explain = () => (explained ??= explanationOf(block, target));
   known.set(subject, { block, explain });
   if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX)
-    void explain().then((whole) => warn(`${whole.split("\n")[0]} ${WAYS_ON}`));
+    void explain().then(({ text }) => warn(`${text.split("\n")[0]} ${WAYS_ON}`));
 }
 
 /** Adds the blocks to a failure of the service. The likely fix of its log would be a guess. */
@@ -46,11 +47,12 @@ export async function withBlocks(error: unknown, target: Target): Promise<unknow
   if (!(error instanceof Failure) || error.service === undefined) return error;
   const real = realBlocksOf(target);
   const shown = real.length > 0 ? real : [...(noted.get(idOf(target))?.values() ?? [])];
-  const texts = await Promise.all(shown.slice(0, SHOWN_MAX).map(({ explain }) => explain()));
-  const added = texts.filter((text) => !error.message.includes(text));
+  const blocks = await Promise.all(shown.slice(0, SHOWN_MAX).map(({ explain }) => explain()));
+  const added = blocks.map(({ text }) => text).filter((text) => !error.message.includes(text));
   if (added.length === 0) return error;
-  const message = real.length > 0 ? error.message.replace(/\nlikely fix: .*/, "") : error.message;
-  return new Failure(error.code, [message, ...added].join("\n"), { cause: error, service: error.service });
+  const fix = real.length > 0 ? undefined : error.fix;
+  const message = fix ? error.message : error.message.replace(fixLine(error.fix?.text), "");
+  return new Failure(error.code, [message, ...added].join("\n"), { cause: error, service: error.service, fix, blocks });
 }
 
 /** For the reports: a service may hide the error, and a pass then says nothing about those calls or writes. */
@@ -79,12 +81,15 @@ function subjectOf(block: Block): string {
   return block.kind === "address" ? addressText(block) : block.path;
 }
 
-async function explanationOf(block: Block, { directory: base, file }: Target): Promise<string> {
+async function explanationOf(block: Block, { directory: base, file }: Target): Promise<Blocked> {
   if (block.kind === "unreadable") {
-    return `the sandbox blocked all connections and writes of ${block.program}, because the system hides its calls. Run it as the same user, or set start.sandbox: false`;
+    const text = `the sandbox blocked all connections and writes of ${block.program}, because the system hides its calls. Run it as the same user, or set start.sandbox: false`;
+    return { kind: block.kind, subject: block.program, places: [], text };
   }
   const directory = withoutLinks(resolve(base, file.start?.directory ?? "."));
-  return blockText(block, await holderOf(block, directory), directory);
+  const holder = await holderOf(block, directory);
+  const text = blockText(block, holder, directory);
+  return { kind: block.kind, subject: subjectOf(block), places: holder.places, text };
 }
 
 function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host }: Holder, directory: string): string {

@@ -25,7 +25,7 @@ test.each([
   ["/bin/sh: 1: exec: uvicorn: not found", "does not find uvicorn"],
   ["Error: Cannot find module 'express'", "express is not installed"],
 ])("%j gets its fix", (log, words) => {
-  expect(likelyFix(log, GIVEN)).toContain(words);
+  expect(likelyFix(log, GIVEN)?.text).toContain(words);
 });
 
 test.each([

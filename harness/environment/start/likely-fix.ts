@@ -1,5 +1,6 @@
 /** Reads the log of a command that failed to start, and names the likely fix. Each pattern is a real error message. */
 import { readFile } from "node:fs/promises";
+import type { LikelyFix } from "../../core/fail.ts";
 import { isPortTaken } from "../network/port.ts";
 
 const PARTS = "${postgres.user}:${postgres.password}@${postgres.host}:${postgres.port}/${postgres.database}";
@@ -9,7 +10,7 @@ const MYSQL_PARTS = PARTS.replaceAll("postgres", "mysql");
 /** Longer than any stack trace. */
 const LOG_CHARACTERS_MAX = 65_536;
 
-type Rule = readonly [pattern: RegExp, fix: (name: string) => string];
+type Rule = readonly [pattern: RegExp, fix: (name: string) => string | LikelyFix];
 
 /** The first rule that matches wins. `name` is the first group of the pattern that matched. */
 const RULES: readonly Rule[] = [
@@ -25,34 +26,56 @@ const RULES: readonly Rule[] = [
   [
     /Can't load plugin: sqlalchemy\.dialects:postgres\b/,
     () =>
-      `SQLAlchemy refuses the scheme postgres://. Write "postgresql+psycopg://${PARTS}", with the name of your driver`,
+      addressFix(
+        "SQLAlchemy refuses the scheme postgres://. Write",
+        `postgresql+psycopg://${PARTS}`,
+        ", with the name of your driver",
+      ),
   ],
   [
     /The asyncio extension requires an async driver/,
-    () => `name the async driver in the URL: "postgresql+asyncpg://${PARTS}"`,
+    () => addressFix("name the async driver in the URL:", `postgresql+asyncpg://${PARTS}`),
   ],
   [
     /sqlalchemy[\s\S]*No module named 'psycopg2'/,
-    () => `the URL's scheme chooses the driver psycopg2. Install it, or name yours: "postgresql+psycopg://${PARTS}"`,
+    () =>
+      addressFix(
+        "the URL's scheme chooses the driver psycopg2. Install it, or name yours:",
+        `postgresql+psycopg://${PARTS}`,
+      ),
   ],
   [
     /sqlalchemy[\s\S]*No module named 'MySQLdb'/,
-    () => `the URL's scheme chooses the driver MySQLdb. Install it, or name yours: "mysql+pymysql://${MYSQL_PARTS}"`,
+    () =>
+      addressFix(
+        "the URL's scheme chooses the driver MySQLdb. Install it, or name yours:",
+        `mysql+pymysql://${MYSQL_PARTS}`,
+      ),
   ],
   [
     /URL must start with .?jdbc|claims to not accept jdbcUrl|No suitable driver found for (?!jdbc)/,
     () =>
-      `JDBC needs its own form of the URL: "jdbc:postgresql://${ADDRESS}", with \${postgres.user} and \${postgres.password} in separate variables`,
+      addressFix(
+        "JDBC needs its own form of the URL:",
+        `jdbc:postgresql://${ADDRESS}`,
+        ", with ${postgres.user} and ${postgres.password} in separate variables",
+      ),
   ],
   [
     /Format of the initialization string does not conform|Couldn't set postgres(?:ql)?:/,
     () =>
-      'Npgsql takes no URL. Write "Host=${postgres.host};Port=${postgres.port};Database=${postgres.database};Username=${postgres.user};Password=${postgres.password}"',
+      addressFix(
+        "Npgsql takes no URL. Write",
+        "Host=${postgres.host};Port=${postgres.port};Database=${postgres.database};Username=${postgres.user};Password=${postgres.password}",
+      ),
   ],
   [
     /default addr for network .* unknown/,
     () =>
-      'the MySQL driver of Go takes no URL. Write "${mysql.user}:${mysql.password}@tcp(${mysql.host}:${mysql.port})/${mysql.database}"',
+      addressFix(
+        "the MySQL driver of Go takes no URL. Write",
+        "${mysql.user}:${mysql.password}@tcp(${mysql.host}:${mysql.port})/${mysql.database}",
+      ),
   ],
   [
     /Access denied for user \\?'(?:root|idemproof)\\?'/,
@@ -61,12 +84,17 @@ const RULES: readonly Rule[] = [
   [
     /SSL is not enabled on the server|server does not support SSL/,
     () =>
-      `only the included PostgreSQL has TLS. Switch it off in the service, or write "postgres://${PARTS}?sslmode=disable"`,
+      addressFix(
+        "only the included PostgreSQL has TLS. Switch it off in the service, or write",
+        `postgres://${PARTS}?sslmode=disable`,
+      ),
   ],
   [
     /unable to verify the first certificate|root certificate file \S+ does not exist|(?:pq|postgres).*x509: certificate signed by unknown/,
-    () =>
-      "if this is the test database: its certificate is from a test authority. Add PGSSLMODE: verify-full to start.env, and the service gets that authority in PGSSLROOTCERT and NODE_EXTRA_CA_CERTS. Code that names its own authority must not verify here",
+    () => ({
+      text: "if this is the test database: its certificate is from a test authority. Add PGSSLMODE: verify-full to start.env, and the service gets that authority in PGSSLROOTCERT and NODE_EXTRA_CA_CERTS. Code that names its own authority must not verify here",
+      variable: { name: "PGSSLMODE", value: "verify-full" },
+    }),
   ],
   [
     /extension \\?"([\w-]+)\\?" is not available|could not open extension control file \S*\/([\w-]+)\.control/,
@@ -110,16 +138,22 @@ const OTHER_SERVER = /debugger|pprof|metric|prometheus|grpc/i;
 const PORT = /(?:\bports?\W{1,5}|(?:[a-z\]*]|\.\d{1,3}|::| ):|'[\d.]+', )(\d{2,5})\b(?![:.]\d)/gi;
 
 /** `ports`: those that the command was given. Left out if it need not listen. Null: nothing in the log is known. */
-export function likelyFix(log: string, ports?: readonly string[]): string | null {
+export function likelyFix(log: string, ports?: readonly string[]): LikelyFix | null {
   const port = ports && takenPortIn(log, ports);
-  if (port) return portFix(`tried to listen on the fixed port ${port}`);
+  if (port) return { text: portFix(`tried to listen on the fixed port ${port}`) };
   for (const [pattern, fix] of RULES) {
     const match = pattern.exec(log);
-    if (match !== null) return fix(match.slice(1).find(Boolean) ?? "");
+    if (match === null) continue;
+    const found = fix(match.slice(1).find(Boolean) ?? "");
+    return typeof found === "string" ? { text: found } : found;
   }
   if (ports === undefined || ports.some((one) => log.includes(one))) return null;
   // Some servers do not say which port was taken.
-  return isPortTaken(log) ? portFix("seems to listen on a fixed port") : null;
+  return isPortTaken(log) ? { text: portFix("seems to listen on a fixed port") } : null;
+}
+
+function addressFix(before: string, address: string, after = ""): LikelyFix {
+  return { text: `${before} "${address}"${after}`, address };
 }
 
 /** The port that a command could not get, unless it is one of `ports`. */
@@ -144,6 +178,6 @@ export async function endOfLog(path: string): Promise<string> {
 }
 
 /** The last line of an error message, or "". */
-export function fixLine(fix: string | null): string {
-  return fix === null ? "" : `\nlikely fix: ${fix}`;
+export function fixLine(fix: string | null | undefined): string {
+  return fix ? `\nlikely fix: ${fix}` : "";
 }

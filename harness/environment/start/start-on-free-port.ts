@@ -1,6 +1,6 @@
 /** Starts a server on a free port of loopback and waits until it is ready. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure, messageOf, type ServiceTrouble } from "../../core/fail.ts";
+import { Failure, type LikelyFix, messageOf, type ServiceTrouble } from "../../core/fail.ts";
 import { unlessAborted } from "../abort.ts";
 import { freePort, isPortTaken } from "../network/port.ts";
 import { exitInWords } from "../process/exit-in-words.ts";
@@ -24,7 +24,7 @@ export interface Readiness {
   readonly readyMsKey?: string;
   readonly signal: AbortSignal;
   /** For a replica: what its log suggests to change. */
-  readonly fixIn?: (log: string) => string | null;
+  readonly fixIn?: (log: string) => LikelyFix | null;
   /** Called after each check that failed. */
   readonly onProblem?: (problem: unknown, log: string) => Promise<void>;
 }
@@ -79,7 +79,7 @@ export async function untilReady(
       const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
       throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem, {
         service: service(true),
-        fixIn: fixIn && ((log) => fixIn(log) ?? (log.trim() === "" && isRefused(problem) ? SILENT : null)),
+        fixIn: fixIn && ((log) => fixIn(log) ?? (log.trim() === "" && isRefused(problem) ? { text: SILENT } : null)),
       });
     }
     await onProblem?.(problem, process.log);
@@ -108,14 +108,15 @@ export function isRefused(problem: unknown): boolean {
 
 async function notReady(
   what: string,
-  { log }: KeptProcess,
+  { log, exit }: KeptProcess,
   cause: unknown,
   { service, fixIn }: { readonly service: ServiceTrouble | undefined; readonly fixIn: Readiness["fixIn"] | undefined },
 ): Promise<Failure> {
   const lines = await lastLines(log);
   const text = await endOfLog(log);
-  const fix = fixLine(fixIn?.(text) ?? null);
-  return new Failure("not-ready", `${what}${poolerHint(text)}; its last lines:\n${lines}${fix}`, { cause, service });
+  const fix = fixIn?.(text) ?? undefined;
+  const message = `${what}${poolerHint(text)}; its last lines:\n${lines}${fixLine(fix?.text)}`;
+  return new Failure("not-ready", message, { cause, service, exitCode: exit?.code, log: lines, fix });
 }
 
 /** A stack trace of the target can hide it. */

@@ -34,10 +34,18 @@ export async function runStep(
   if (exit?.code === 0) return;
   const how =
     exit === null ? `was not done within ${start.prepareMs} ms (start.prepareMs)` : `ended with ${exitInWords(exit)}`;
+  const lines = await lastLines(log);
+  const fix = likelyFix(await endOfLog(log)) ?? undefined;
   throw new Failure(
     "not-ready",
-    `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${await lastLines(log)}${fixLine(likelyFix(await endOfLog(log)))}`,
+    `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${lines}${fixLine(fix?.text)}`,
     // An installation uses no store, and a step that hangs would hang for as long again.
-    { step, service: step === "install" || exit === null ? undefined : { at: "step" } },
+    {
+      step,
+      exitCode: exit?.code,
+      log: lines,
+      fix,
+      service: step === "install" || exit === null ? undefined : { at: "step" },
+    },
   );
 }

@@ -46,8 +46,10 @@ export class StartWatch {
   }
 
   async #report(name: string, how: string, { log }: KeptProcess): Promise<void> {
-    const message = `start.beside.${name} ${how}; its last lines:\n${await lastLines(log)}${fixLine(likelyFix(await endOfLog(log)))}`;
+    const lines = await lastLines(log);
+    const fix = likelyFix(await endOfLog(log)) ?? undefined;
+    const message = `start.beside.${name} ${how}; its last lines:\n${lines}${fixLine(fix?.text)}`;
     if (this.#stage === "over") warn(message);
-    else this.#failed.abort(new Failure("not-ready", message, { service: { at: "step" } }));
+    else this.#failed.abort(new Failure("not-ready", message, { service: { at: "step" }, log: lines, fix }));
   }
 }

@@ -1,6 +1,7 @@
 /** Gives each webhook route that `init` has found a delivery, or says why it gets none. */
 import { dirname, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
@@ -13,6 +14,7 @@ import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "../operations/run.ts
 import { writesSeen } from "../operations/writes.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import type { Output } from "../output.ts";
+import { leftOutNote } from "../proposal/left-out.ts";
 import type { Given, LeftOut, Question } from "../proposal/proposal.ts";
 import { deliveriesText } from "../proposal/target-text.ts";
 import { linkNotes, type WebhookGroups, webhookGroups } from "../webhooks/groups.ts";
@@ -97,7 +99,7 @@ export async function foundWebhooks(
       found.leftOut.push({ line, why: `it receives webhooks, and needs no key. ${WITH_A_PAYLOAD}` });
     else await tryWebhook(webhook, session, found);
   }
-  found.notes.push(...found.leftOut.map(({ line, why }) => `left out ${line}: ${why}`));
+  found.notes.push(...found.leftOut.map(leftOutNote));
   return found;
 }
 
@@ -128,10 +130,10 @@ async function tryWebhook(webhook: Candidate, session: Session, found: FoundWebh
     }
     const { judgement, requests } = await deliveryRun(given, delivery, payload, session);
     found.requests += requests;
-    const seen = typeof judgement === "string" ? null : writesSeen(judgement, () => line);
-    const hasEffect = seen?.writes.some((one) => /\((effect|unclear)\)$/.test(one));
+    const seen = judgement instanceof Failure ? null : writesSeen(judgement, () => line);
+    const hasEffect = seen?.roles.some((role) => role === "effect" || role === "unclear");
     // A receiver that looks its message up does nothing until the mock has the provider's response.
-    const lookup = isReal && typeof judgement !== "string" ? lookupIn(judgement) : undefined;
+    const lookup = isReal && !(judgement instanceof Failure) ? lookupIn(judgement) : undefined;
     if (seen !== null && (hasEffect || lookup !== undefined)) {
       found.given = given;
       found.id = all[0]?.id;
@@ -147,11 +149,12 @@ async function tryWebhook(webhook: Candidate, session: Session, found: FoundWebh
       if (hasGroups) found.notes.push(...groups.flatMap(({ notes }) => notes));
       return;
     }
-    const what = typeof judgement === "string" ? `was not delivered: ${judgement.split("\n")[0]}` : "had no effect";
+    const what = judgement instanceof Failure ? `was not delivered: ${judgement.headline}` : "had no effect";
     const advice = `${WITH_A_PAYLOAD}${payload === linked ? "" : `. ${WITH_A_SETUP}`}`;
     failed ??= {
       line,
       why: withoutEnvironment(`${isReal ? "the" : "a guessed"} webhook ${what}. ${advice}`),
+      cause: judgement instanceof Failure ? judgement : undefined,
       draft: { delivery },
     };
   }

@@ -3,7 +3,7 @@ import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { chosenKeyless } from "../keyless/chosen.ts";
 import { givenCandidate } from "../operations/given-request.ts";
-import { NO_KEY_SEEN } from "../proposal/try-operation.ts";
+import { NoKeySeen } from "../proposal/left-out.ts";
 import { withKeyless } from "./keyless-candidates.ts";
 
 const PAY = `app.post("/invoices/:id/pay", async (req, res) => {
@@ -67,11 +67,11 @@ test("no scheduled run is tried at a service that runs already", async () => {
 test("an operation that counts once does not hide a key that does not work", () => {
   const [pay, orders] = [candidateAt("/pay"), candidateAt("/orders")];
   const found = [{ name: "pay", line: pay.line, sample: pay.samples[0], lines: {} }];
-  const problems = [`POST /orders: ${NO_KEY_SEEN}`];
+  const problems = [{ line: orders.line, why: "it has no key", cause: new NoKeySeen() }];
   expect(chosenKeyless(found, [pay, orders], [], problems).obstacles).toEqual(problems);
   expect(chosenKeyless(found, [pay, { ...orders, keyless: {} }], [], problems)).toEqual({
     keyless: found,
-    problems: [expect.not.stringContaining("key")],
+    problems: [{ line: orders.line, why: expect.not.stringContaining("key") }],
     obstacles: [],
   });
 });

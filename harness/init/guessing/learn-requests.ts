@@ -56,7 +56,7 @@ export async function learnRequests(
     (write) =>
       write.method === "POST" && /json/.test(write.type ?? "") && !isDestructive(write) && !isAboutAccounts(write),
   );
-  const shown: string[] = [];
+  let first: Exchange | undefined;
   for (const write of ranked(writes, ({ key }) => Number(key === null)).slice(0, WRITES_MAX)) {
     const all: Tried[] = [];
     for (const sample of samplesOf(write, hints))
@@ -71,9 +71,9 @@ export async function learnRequests(
     if (![401, 403].includes(best.exchange.answer.status) || exampleOf(write.media) === undefined) record(write, best);
     declareKey(write, best.sample, hints);
     // A scheduler has credentials of its own.
-    if (!looksScheduled(write.path, true)) shown.push(`POST ${write.path} got ${best.exchange.shown}`);
+    if (!looksScheduled(write.path, true)) first ??= best.exchange;
   }
-  return /got 40[13]\b/.test(shown[0] ?? "") ? (shown[0] ?? null) : null;
+  return first && [401, 403].includes(first.answer.status) ? `POST ${first.path} got ${first.shown}` : null;
 }
 
 /** The project's own example comes first. */
@@ -144,7 +144,9 @@ function record(write: Write, { sample, exchange }: Tried): void {
   Object.assign(media, { example: parseJson(sample.body.replaceAll("$${", "${")) });
   const headers = Object.entries(sample.headers).map(([name, example]) => ({
     name: parameters.find((one) => String(one["name"]).toLowerCase() === name)?.["name"] ?? name,
-    ...{ in: "header", required: true, example },
+    in: "header",
+    required: true,
+    example,
   }));
   Object.assign(operation, { parameters: [...listOf(operation["parameters"]), ...headers] });
   if (!exchange.isSuccess || successOf(write).fields.length > 0) return;

@@ -1,6 +1,6 @@
 /** A collection or a curl line is often older than its service. If none of its requests works, `init` tries another way. */
 import { readFile } from "node:fs/promises";
-import { Failure } from "../../core/fail.ts";
+import { Failure, withGuess } from "../../core/fail.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";
 import { isCurl } from "../../detect/curl/words.ts";
 import { recorded } from "../../journeys/recorded.ts";
@@ -8,13 +8,12 @@ import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";
 import type { Output } from "../output.ts";
-import { problemsOf } from "../proposal/left-out.ts";
+import { NoneAccepted } from "../proposal/left-out.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { givenWrites } from "../recorded.ts";
+import { causesOf } from "../recovery/lead.ts";
 import { withObservation } from "../recovery/observation.ts";
 import type { Service } from "../start/project.ts";
-
-export const NONE_WORKED = "no recorded request worked";
 
 interface Source {
   readonly title: string;
@@ -56,9 +55,7 @@ export async function withSecondSource<Result>(
       failure instanceof Failure ? secondSource(failure, words, options, authorization !== undefined) : null;
     if (!(failure instanceof Failure) || source === null) throw failure;
     const draft = await readFile(output.path, "utf8");
-    const note = withoutEnvironment(
-      `${failure.message.replace(/(?<=, expected a 2xx): give credentials.*|\n.*/s, "")}. So init ${source.title}`,
-    );
+    const note = withoutEnvironment(`${withGuess(failure).headline}. So init ${source.title}`);
     process.stderr.write(`${note}\n`);
     const given = {
       ...base,
@@ -81,14 +78,14 @@ function secondSource(
   { request, body, record }: InitOptions,
   needsToken: boolean,
 ): Source | null {
-  const [cause = ""] = failure.message.split("\n");
-  const isRefused = problemsOf(failure).length > 0 || cause.startsWith(NONE_WORKED);
+  const status = failure.refusal?.status ?? 0;
+  const isRefused = causesOf(failure).some((one) => one instanceof NoneAccepted);
   const isChosen = words.partial !== null || request !== undefined || body !== undefined || record;
   // Another start would only wait for the rate limit again.
-  if (!isRefused || isChosen || /\b429\b/.test(cause)) return null;
+  if (!isRefused || isChosen || status === 429) return null;
   if (words.traffic !== null)
     return { title: "asks the service for its operations", words: { ...words, traffic: null } };
-  if (!isCurl(words.words[0] ?? "") || !(needsToken || /\bgot 40[134]\b/.test(cause))) return null;
+  if (!isCurl(words.words[0] ?? "") || !(needsToken || [401, 403, 404].includes(status))) return null;
   // A replay signs up a user for a stale token, and finds the beginning of a path that a README leaves out.
   const { method, path, headers, body: text } = curlRequest(words.words).sample;
   const requests = [recorded({ method, url: path, headers: Object.entries(headers), body: text })];

@@ -1,9 +1,9 @@
 /** Tries refused operations a second time, with a `start.seed` that creates the rows that they name. */
-import { Failure } from "../../core/fail.ts";
+import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { type Findings, type Trial, tryAtService, withStart } from "../operations/trial.ts";
-import { NEEDS_DATA } from "../proposal/draft.ts";
+import { saysNoData } from "../proposal/draft.ts";
 import { isOn } from "../proposal/proposal.ts";
 import { type Seed, seedFor } from "./seed.ts";
 
@@ -17,7 +17,8 @@ export class SeededFailure extends Failure {
   readonly trial: Trial;
 
   constructor(cause: Failure, trial: Trial) {
-    super(cause.code, cause.message.replace(NEEDS_DATA, CORRECT_THE_ROWS), { cause });
+    const advised = lacksData(cause) ? withGuess(cause, `: ${CORRECT_THE_ROWS}`) : cause;
+    super(cause.code, advised.message, { cause: advised });
     this.trial = trial;
   }
 }
@@ -59,8 +60,12 @@ async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
     one instanceof Failure ? -1 : one.proposal.operations.length + one.proposal.keyless.filter(isOn).length;
   if (!(second instanceof Failure)) return countOf(second) > countOf(first) ? withNote(second, SEEDED) : first;
   if (!(first instanceof Failure)) return withClientNote(first, second, "create the rows that other requests name");
-  const isNoUse = first.message === second.message && !first.message.includes(NEEDS_DATA);
+  const isNoUse = first.message === second.message && !lacksData(first);
   return isNoUse ? first : new SeededFailure(second, seeded);
+}
+
+function lacksData(failure: Failure): boolean {
+  return failure.refusal?.of === "first" && !isUnauthorized(failure) && saysNoData(failure.refusal.shown);
 }
 
 /** A table that cannot be read gets no rows, and the trial keeps its own result. */
@@ -74,8 +79,8 @@ function withNote(found: Findings, note: string): Findings {
 }
 
 /** A seed that only lacks its program is worth another try. */
-function withClientNote(found: Findings, { message }: Failure, aim: string): Findings {
-  const [, client] = /\b(psql|mysql|python3): (?:command )?not found/.exec(message) ?? [];
+function withClientNote(found: Findings, { log = "" }: Failure, aim: string): Findings {
+  const [, client] = /\b(psql|mysql|python3): (?:command )?not found/.exec(log) ?? [];
   return client ? withNote(found, `init found no ${client} to ${aim}: install it, and run init again`) : found;
 }
 

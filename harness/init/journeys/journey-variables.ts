@@ -59,7 +59,7 @@ function isMadeUp({ name, value, why, replaces }: Variable): boolean {
 
 /** A change stays only if the test then passes, or if the service then starts. */
 export function variableLeads(failure: Failure, given: Given, { variables, withheld }: Service): readonly Lead[] {
-  if (withheld === undefined || failure.message.startsWith("start.install")) return [];
+  if (withheld === undefined || failure.step === "install") return [];
   const test = causesOf(failure).find((one) => one instanceof FailedTest);
   if (test ? !test.wasRefused : failure.code === "usage") return [];
   const start = mapIn(given.place, ["start"]);

@@ -28,12 +28,13 @@ export class FailedTest extends Failure {
   constructor(problem: string, output: string, requests: readonly Recorded[]) {
     const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
     const { status = 0, body = "" } = refused?.reply ?? {};
+    const shown = shownResponse(status, withoutEnvironment(body));
     const lines = [
       refused ? `${problem}. Before that, ${lineOf(refused.request)} got ${status}` : problem,
-      ...(refused ? [`that response: ${shownResponse(status, withoutEnvironment(body))}`] : []),
+      ...(refused ? [`that response: ${shown}`] : []),
       ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
     ];
-    super("not-ready", lines.join("\n  "));
+    super("not-ready", lines.join("\n  "), { refusal: refused && { status, shown }, log: output });
     this.wasRefused = refused !== undefined;
     this.requests = requests;
   }

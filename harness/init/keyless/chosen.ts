@@ -1,28 +1,27 @@
 /** Which operations without a key a file gets, beside those with one, and what is said about the others. */
 
 import type { Candidate } from "../../detect/sample.ts";
-import { isOn, type KeylessOperation } from "../proposal/proposal.ts";
-import { NO_KEY_SEEN } from "../proposal/try-operation.ts";
+import { NoKeySeen } from "../proposal/left-out.ts";
+import { isOn, type KeylessOperation, type LeftOut } from "../proposal/proposal.ts";
 
 interface Chosen {
   readonly keyless: readonly KeylessOperation[];
   /** Why other operations are left out. */
-  readonly problems: readonly string[];
+  readonly problems: readonly LeftOut[];
   /** Those of the problems that the user has to fix if no operation is left. */
-  readonly obstacles: readonly string[];
+  readonly obstacles: readonly LeftOut[];
 }
 
-const REDIRECTED = /it got 30[23]\b.*/s;
 const NO_OBJECT = "it was not seen to count once for an object";
 
-/** `keyed`: the lines of the operations with a key. Each of the `problems` begins with the line of its candidate. */
+/** `keyed`: the lines of the operations with a key. */
 export function chosenKeyless(
   found: readonly KeylessOperation[],
   candidates: readonly Candidate[],
   keyed: readonly string[],
-  problems: readonly string[],
+  problems: readonly LeftOut[],
 ): Chosen {
-  const isAbout = (problem: string) => (one: { readonly line: string }) => problem.startsWith(`${one.line}: `);
+  const isAbout = (problem: LeftOut) => (one: { readonly line: string }) => problem.line === one.line;
   // A curl line shows that its request has no key.
   const isFurther = (line: string): boolean => candidates.some((one) => one.line === line && one.isFurther);
   // Beside operations with a key, one that may repeat is more likely to lack its key than to count once.
@@ -36,7 +35,12 @@ export function chosenKeyless(
   if (keyless.length === 0 || others.some((problem) => withKey.some(isAbout(problem))))
     return { keyless: [], problems, obstacles: problems };
   // A service without keys does not lack one.
-  const reworded = others.map((one) => one.replace(NO_KEY_SEEN, NO_OBJECT).replace(REDIRECTED, NO_OBJECT));
-  const obstacles = keyless.some(isOn) ? [] : reworded.filter((one) => !one.endsWith(NO_OBJECT));
+  const reworded = others.map((one) => (lacksOnlyKey(one) ? { line: one.line, why: NO_OBJECT } : one));
+  const obstacles = keyless.some(isOn) ? [] : others.filter((one) => !lacksOnlyKey(one));
   return { keyless, problems: reworded, obstacles };
+}
+
+/** A form redirects when it has done its work. */
+function lacksOnlyKey({ cause }: LeftOut): boolean {
+  return cause instanceof NoKeySeen || (cause?.refusal?.of === "first" && [302, 303].includes(cause.refusal.status));
 }

@@ -1,6 +1,6 @@
 /** Declares the key of a guessed dependency, if the calls of the short run had one. */
 
-import { RACE } from "../../detect/promises/duplicates.ts";
+import { Failure } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
@@ -9,10 +9,12 @@ import type { Given, Proposal } from "../proposal/proposal.ts";
 const KEY = { header: "Idempotency-Key" };
 const SETS_KEY = /["'`]idempotency-key["'`]\s*(:|=>|\]\s*=(?!=))|(set|add|append|header)\(["'`]idempotency-key["'`],/i;
 
-/** A dependency that the user has written stays as it is. A text says why there was no run. */
-export function withCallKeys(given: Given, judgement: Judgement | string = ""): { given: Given; notes: string[] } {
+/** A dependency that the user has written stays as it is. A failure says why there was no run. */
+export function withCallKeys(given: Given, judgement?: Judgement | Failure): { given: Given; notes: string[] } {
   const calls =
-    typeof judgement === "string" ? [] : judgement.history.scenarios.flatMap(({ outbound }) => outbound?.calls ?? []);
+    judgement === undefined || judgement instanceof Failure
+      ? []
+      : judgement.history.scenarios.flatMap(({ outbound }) => outbound?.calls ?? []);
   return withKeysAt(given, (name) =>
     calls.some(({ dependency, undeclaredKey }) => dependency === name && undeclaredKey !== undefined),
   );
@@ -52,9 +54,9 @@ export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolea
 /** A mock without `key` gives each duplicate another id, and a correct service may pass that on. */
 export function withoutStandInRace<Seen extends Pick<Proposal, "findings" | "contract">>(proposal: Seen): Seen {
   const contract = proposal.contract.map((one) => {
-    if (!one.seen.startsWith(RACE)) return one;
+    if (one.race === undefined) return one;
     const { actual: _, ...line } = one;
     return { ...line, seen: "seen while a mock still ignored keys" };
   });
-  return { ...proposal, contract, findings: proposal.findings.filter((one) => !one.includes(RACE)) };
+  return { ...proposal, contract, findings: proposal.findings.filter((one) => !one.isRace) };
 }

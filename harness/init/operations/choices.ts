@@ -1,4 +1,6 @@
 /** What the options of `init` say about the requests, and what becomes of it together with a document or a curl command. */
+
+import type { Failure } from "../../core/fail.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
 import type { Candidate, Sample, Written } from "../../detect/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
@@ -33,4 +35,5 @@ export interface InitSource {
   readonly users?: SignedUp | null;
   /** Why nothing can be tried. The candidates are then only for a draft. */
   readonly problem?: string;
+  readonly cause?: Failure | undefined;
 }

@@ -1,7 +1,7 @@
 /** Tries the operations at the service, asks what the evidence leaves open, and writes the file. */
 
 import { dirname, resolve } from "node:path";
-import { Failure } from "../../core/fail.ts";
+import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { routesIn } from "../../detect/source/routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -27,7 +27,7 @@ import { withGroups } from "../webhooks/groups.ts";
 import { withCallKeys, withoutStandInRace } from "./call-keys.ts";
 import type { InitSource } from "./choices.ts";
 import { shortRun } from "./run.ts";
-import { refusalIn, runnable } from "./runnable.ts";
+import { adviceFor, refusalIn, runnable } from "./runnable.ts";
 import { askPermission, type Findings, type Trial } from "./trial.ts";
 import { withWrites } from "./writes.ts";
 
@@ -104,23 +104,24 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     ...webhooks.routes,
   ];
   const comments = [...keyless.filter((one) => !isOn(one)), ...judged.leftOut].map(({ line }) => line);
+  const findings = [...judged.findings.map(({ text }) => text), ...webhooks.findings].map(withoutEnvironment);
   const accepted = {
     ...judged,
     deliveries: webhooks.lines,
     untested: untestedRoutes(found.given, [...comments, ...unseen], tested),
     tables: await dialog.writes({ ...judged.tables, open: [...(judged.tables.open ?? []), ...webhooks.questions] }),
     notes: [...judged.notes, ...keyed.notes, ...untestedNotes(unseen)].map(withoutEnvironment),
-    findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
+    findings: findings.map((text) => ({ text })),
   };
   await output.save(withGroups(targetText(keyed.given, accepted, ownText), webhooks.groups));
   const refusal = refusalIn(ran);
   return {
-    ...(refusal !== undefined && { refusal }),
+    ...(refusal !== undefined && { refusal: refusal.headline, advice: adviceFor(refusal) }),
     file: output.path,
     requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,
     operations: tested,
-    findings: accepted.findings,
-    notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
+    findings,
+    notes: [...findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
     questions: accepted.tables.open ?? [],
     additions: additionsTo(found.given, accepted),
   };
@@ -133,8 +134,8 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     const { given } = trial;
-    const [cause = ""] = error.message.split("\n");
-    const isRefused = /\bgot 40[13]\b/.test(cause) && given.callers === undefined;
+    const cause = withGuess(error).headline;
+    const isRefused = isUnauthorized(error) && given.callers === undefined;
     const mayAsk = isRefused && !/\bheaders|\blogin/.test(JSON.stringify(given.own?.["callers"] ?? {}));
     const caller = mayAsk ? await session.dialog.caller(withoutEnvironment(cause), source.askedCaller) : null;
     if (caller !== null)
@@ -145,7 +146,7 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
     // The next init finds all operations again, and can then try them.
     const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
     const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];
-    const refused = source.candidates.map(({ line }) => ({ line, why: "the service did not let the caller in" }));
+    const refused = source.candidates.map(({ line }) => ({ line, why: "the service did not let the user in" }));
     const fix = `set ${variables.join(" and ")}, or write the credentials of a test user into \`callers\``;
     throw await session.output.failure(
       error,

@@ -9,7 +9,7 @@ import { type EngineChoices, engineOptionsOf } from "../../api/run/engine-option
 import { CONCURRENCY, sizeOf } from "../../api/run/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { onRequest } from "../../burst/opened-requests.ts";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { TIMEOUT_MS } from "../../detect/traffic.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
@@ -29,8 +29,8 @@ export const RUN_REQUESTS = 100;
 export const RUN_REQUESTS_SPARE = CONCURRENCY;
 
 export interface ShortRun {
-  /** A text says why the run did not begin or was stopped. */
-  readonly judgement: Judgement | string;
+  /** A failure says why the run did not begin or was stopped. */
+  readonly judgement: Judgement | Failure;
   readonly requests: number;
 }
 
@@ -65,12 +65,14 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
     setMaxListeners(0, signal);
     return await judged(target, setting, signal, await loadScenarios(["retry-after-answer"]));
   };
+  const stopped = new Failure("not-ready", "it needed more requests than init had announced");
   const judgement = await outcome().catch((error: unknown) => {
-    if (error instanceof Failure || limit.signal.aborted) return messageOf(error);
+    if (error instanceof Failure) return error;
+    if (limit.signal.aborted) return stopped;
     throw error;
   });
   interrupted.throwIfAborted();
-  return { requests, judgement: limit.signal.aborted ? "it needed more requests than init had announced" : judgement };
+  return { requests, judgement: limit.signal.aborted ? stopped : judgement };
 }
 
 export async function judged(

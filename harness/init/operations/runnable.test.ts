@@ -1,32 +1,31 @@
 import { expect, test } from "vitest";
+import { Failure } from "../../core/fail.ts";
+import { setupFailure } from "../../runner/sending/caller-request.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 import { untriedProposal } from "../proposal/propose.ts";
 import { NOTHING_SEEN, summaryText } from "../summary.ts";
 import { candidateOf } from "../templates/recorded-candidate.ts";
 import { adviceFor, refusalIn, runnable } from "./runnable.ts";
 
-const PLAIN = 'a plain deposits by caller at http://127.0.0.1:1 got 404 with {"error":"Wallet disabled"}';
-const SETUP = "callers.caller.setup.token: POST /init got 500, expected a 2xx";
-const EMPTY = "callers.caller.setup.user_id.value: found nothing at /0/id in the response, expected text or a number";
+const plain = (status: number) =>
+  new Failure("not-ready", "refused", { refusal: { status, shown: `${status}`, endpoint: "deposits" } });
+const PLAIN = plain(404);
+const STOPPED = new Failure("not-ready", "it was stopped");
 
-test.each([
-  [`shop: ${PLAIN}\nits last lines`, PLAIN],
-  [SETUP, SETUP],
-  [EMPTY, EMPTY],
-  ["shop: the retry of a plain deposits by caller got 500 with an empty body", undefined],
-  ["it needed more requests than init had announced", undefined],
-])("only a refused plain request or setup shows that no run can begin: %s", (judgement, refusal) => {
-  expect(refusalIn({ judgement, requests: 1 })).toBe(refusal);
+test("only a refused plain request or setup shows that no run can begin", () => {
+  const setup = setupFailure(STOPPED, "cannot log in") as Failure;
+  const refusals = [PLAIN, setup, plain(0), STOPPED].map((judgement) => refusalIn({ judgement, requests: 1 }));
+  expect(refusals).toEqual([PLAIN, setup, undefined, undefined]);
 });
 
 test("init offers no run of a file whose plain request is refused", () => {
-  const summary = { ...NOTHING_SEEN, file: "target.yaml", operations: ["POST /deposits"], refusal: PLAIN };
+  const summary = { ...NOTHING_SEEN, file: "target.yaml", operations: ["POST /deposits"], refusal: "refused" };
   expect(summaryText(summary, {}, true)).toBe("wrote target.yaml, which does not run yet");
 });
 
 test("a server error is not blamed on a missing request", () => {
   expect(adviceFor(PLAIN)).toContain("`setup`");
-  expect(adviceFor(PLAIN.replace("404", "504"))).not.toContain("`setup`");
+  expect(adviceFor(plain(504))).not.toContain("`setup`");
 });
 
 function candidate(path: string) {
@@ -34,10 +33,13 @@ function candidate(path: string) {
   return candidateOf(sample, sample, null);
 }
 
-const BOTH = { ...untriedProposal([candidate("/deposits"), candidate("/fees")]), findings: ["POST /deposits: a 500"] };
+const BOTH = {
+  ...untriedProposal([candidate("/deposits"), candidate("/fees")]),
+  findings: [{ line: "POST /deposits", text: "a 500" }],
+};
 
 async function refusingDeposits({ operations }: Proposal) {
-  return { requests: 3, judgement: operations.some(({ name }) => name === "deposits") ? PLAIN : "it was stopped" };
+  return { requests: 3, judgement: operations.some(({ name }) => name === "deposits") ? PLAIN : STOPPED };
 }
 
 test("an operation that a fresh service refuses becomes a comment, and the others run again", async () => {
@@ -47,7 +49,7 @@ test("an operation that a fresh service refuses becomes a comment, and the other
     leftOut: [{ line: "POST /deposits" }],
     findings: [],
   });
-  expect(ran).toEqual({ requests: 6, judgement: "it was stopped" });
+  expect(ran).toEqual({ requests: 6, judgement: STOPPED });
 });
 
 test("the only operation stays, and so does one that the user has named", async () => {

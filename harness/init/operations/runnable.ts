@@ -1,8 +1,9 @@
 /** An operation may have worked only after other requests of `init`. The short run shows that, at a fresh service. */
+
+import { Failure, gotServerError } from "../../core/fail.ts";
+import { leftOutNote } from "../proposal/left-out.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 import type { ShortRun } from "./run.ts";
-
-const SERVER_ERROR = /\bgot 5\d\d\b/;
 
 /**
  * Leaves out each operation whose plain request is refused, as long as another one stays.
@@ -16,31 +17,32 @@ export async function runnable(
 ): Promise<{ readonly drafted: Proposal; readonly ran: ShortRun }> {
   const last = await run(drafted, sent);
   const ran = { ...last, requests: sent + last.requests };
-  const [, refused, got] = /^a plain (\S+) by .*? (got \d{3}.*)/.exec(refusalIn(ran) ?? "") ?? [];
-  const operation = drafted.operations.find(({ name, line }) => name === refused && !named.includes(line));
+  const { endpoint, shown } = refusalIn(ran)?.refusal ?? {};
+  const operation = drafted.operations.find(({ name, line }) => name === endpoint && !named.includes(line));
   if (operation === undefined || drafted.operations.length === 1) return { drafted, ran };
   const { line, name, sample } = operation;
-  const why = `it worked at first, but after a fresh start it ${got}. If it needs other data, create that in \`start.seed\` or a \`setup\``;
+  const why = `it worked at first, but after a fresh start it got ${shown}. If it needs other data, create that in \`start.seed\` or a \`setup\``;
   const others = {
     ...drafted,
     operations: drafted.operations.filter((one) => one !== operation),
-    findings: drafted.findings.filter((one) => !one.startsWith(`${line}: `)),
+    findings: drafted.findings.filter((one) => one.line !== line),
     leftOut: [...drafted.leftOut, { line, why, draft: { name, sample } }],
-    notes: [...drafted.notes, `left out ${line}: ${why}`],
+    notes: [...drafted.notes, leftOutNote({ line, why })],
   };
   return runnable(others, named, run, ran.requests);
 }
 
 /** The plain request, the login, or the step of a `setup` at which each run of the file would end. */
-export function refusalIn(ran: ShortRun | null): string | undefined {
-  const [cause = ""] = typeof ran?.judgement === "string" ? ran.judgement.split("\n") : [];
-  return /(?<=^|: )(a plain .* got \d{3}\b|\S*\bsetup\.\S+: |callers\.\S+\.login\b).*/.exec(cause)?.[0];
+export function refusalIn(ran: ShortRun | null): Failure | undefined {
+  if (!(ran?.judgement instanceof Failure)) return undefined;
+  const { isOfSetup, refusal } = ran.judgement;
+  return isOfSetup || (refusal?.endpoint !== undefined && refusal.status > 0) ? ran.judgement : undefined;
 }
 
 /** A server error does not show that a request lacks an earlier one. */
-export function adviceFor(refusal: string): string {
+export function adviceFor(refusal: Failure): string {
   const seen = "It worked while init tried the operations, and failed after a fresh start.";
-  return SERVER_ERROR.test(refusal)
+  return gotServerError(refusal)
     ? `${seen} Look for the cause in the service, such as a timeout that is too short or data that it lacks`
-    : `${seen} If it needs an earlier request, add that to the caller's \`setup\`. If another operation spoils it, remove that one`;
+    : `${seen} If it needs an earlier request, add that to the user's \`setup\`. If another operation spoils it, remove that one`;
 }

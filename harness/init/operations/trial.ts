@@ -95,7 +95,7 @@ export async function tryAtService(trial: Trial): Promise<Findings> {
   } catch (error) {
     const isChosen = valueIn(trial.given.place, ["start", "replicas"]) !== undefined;
     if (isChosen || !(error instanceof Failure) || error.service?.replica !== 1) throw error;
-    const why = `the service runs with one replica, because a second did not start: ${error.message.split("\n")[0]}`;
+    const why = `the service runs with one replica, because a second did not start: ${error.headline}`;
     const found = await tryOnce({ ...trial, given: withStart(trial.given, { replicas: 1 }) });
     return { ...found, proposal: { ...found.proposal, notes: [why, ...found.proposal.notes] } };
   }

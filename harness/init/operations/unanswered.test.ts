@@ -11,7 +11,9 @@ const place = { dependencies: { carrier: standInFor("carrier") } };
 const GIVEN: Given = { name: "shop", place, caller: {}, directory: "." };
 const READ = { dependency: "carrier", route: "GET /rates", result: "undeclared", noun: null } as const;
 const WRITE = { dependency: "carrier", route: "POST /labels", result: "executed", noun: "call" } as const;
-const refused = () => Promise.reject(new Failure("not-ready", "POST /a: it got 502 down, expected a 2xx: a table"));
+const FACTS = { refusal: { status: 502, shown: "502 down" }, guess: ": a table" };
+const refused = () =>
+  Promise.reject(new Failure("not-ready", "POST /a: it got 502 down, expected a 2xx: a table", FACTS));
 
 async function outcome(given: Given, log: Parameters<typeof withAnsweredCalls>[1], trial: Promise<unknown>) {
   const failure = await withAnsweredCalls(given, log, trial, () => true).catch((error: unknown) => error);

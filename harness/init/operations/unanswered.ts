@@ -1,5 +1,5 @@
 /** A guessed mock answers only `POST /*`. Names the other calls of the service, and adds their routes to the file. */
-import { Failure } from "../../core/fail.ts";
+import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -17,7 +17,8 @@ class Unanswered extends Failure {
 
   constructor(calls: readonly Call[], cause?: Failure) {
     const advice = adviceOn(calls);
-    super(cause?.code ?? "not-ready", cause ? withAdvice(cause.message, advice) : advice, { cause });
+    const advised = cause && withAdvice(cause, advice);
+    super(cause?.code ?? "not-ready", advised?.message ?? advice, { cause: advised });
     this.calls = calls;
     this.hasWorked = cause === undefined;
   }
@@ -56,10 +57,10 @@ export function callLeads(failure: Failure, given: Given, files: ProjectFiles): 
   };
   const lead = { subject, why: "a mock lacks a route", changes: [answer] };
   if (!found?.hasWorked) return [lead];
-  const notes = [...(given.notes ?? []), ...calls.map((call) => adviceOn([call]))];
+  const without = calls.reduce((one, call) => noted(one, call, "unanswered", adviceOn([call])), given);
   return [
     { ...lead, isUnsolved: (next) => !unansweredOf(next)?.hasWorked },
-    { subject, changes: [{ title: "without that response", given: { ...given, notes } }] },
+    { subject, changes: [{ title: "without that response", given: without }] },
   ];
 }
 
@@ -79,15 +80,23 @@ export function withResponse(given: Given, call: Call, body: unknown): Given {
 function explained(failure: Failure, given: Given, log: readonly Call[]): Failure {
   const calls = unansweredIn(log);
   if (calls.length > 0) return new Unanswered(calls, failure);
-  const guessed = log.find((call) => given.notes?.includes(guessNote(call)));
-  if (guessed === undefined || !/^.*\bgot 5\d\d\b/.test(failure.message)) return failure;
-  return new Failure(failure.code, withAdvice(failure.message, guessNote(guessed)), { cause: failure });
+  const guessed = log.find((call) => given.calls?.[nameOf(call)] === "guessed");
+  return guessed !== undefined && gotServerError(failure) ? withAdvice(failure, guessNote(guessed)) : failure;
 }
 
 function withRoute(given: Given, call: Call, files: ProjectFiles): Given {
   const documented = documentedResponse(files, call.route);
   const note = documented ? `the service calls ${nameOf(call)}, which responds as the README says` : guessNote(call);
-  return { ...withResponse(given, call, documented ?? GUESSED_BODY), notes: [...(given.notes ?? []), note] };
+  return noted(
+    withResponse(given, call, documented ?? GUESSED_BODY),
+    call,
+    documented ? "documented" : "guessed",
+    note,
+  );
+}
+
+function noted(given: Given, call: Call, how: NonNullable<Given["calls"]>[string], note: string): Given {
+  return { ...given, calls: { ...given.calls, [nameOf(call)]: how }, notes: [...(given.notes ?? []), note] };
 }
 
 function unansweredIn(log: readonly Call[]): readonly Call[] {
@@ -105,8 +114,8 @@ function isGuessed({ place, own }: Given, { dependency }: Call): boolean {
   return valueIn(own, path) === undefined && "respond" in mapIn(place, path);
 }
 
-function isNoted({ notes = [] }: Given, call: Call): boolean {
-  return notes.some((note) => note.startsWith(`the service calls ${nameOf(call)},`));
+function isNoted({ calls = {} }: Given, call: Call): boolean {
+  return nameOf(call) in calls;
 }
 
 function nameOf({ route, dependency }: Call): string {
@@ -123,7 +132,7 @@ function guessNote(call: Call): string {
 }
 
 /** After a server error, the call is a likelier cause than those that the first line suggests. */
-function withAdvice(message: string, advice: string): string {
-  const blame = /^(.*\bgot 5\d\d\b.*?, expected a 2xx): .*/;
-  return blame.test(message) ? message.replace(blame, (_, seen) => `${seen}: ${advice}`) : `${message}\n  ${advice}`;
+function withAdvice(cause: Failure, advice: string): Failure {
+  if (cause.guess && gotServerError(cause)) return withGuess(cause, `: ${advice}`);
+  return new Failure(cause.code, `${cause.message}\n  ${advice}`, { cause });
 }

@@ -87,8 +87,11 @@ test("the short run counts its requests, needs fewer than are announced, and sto
   const operations = { order: { request: { method: "POST", path: "/orders", body: { a: 1 } }, success: [201] } };
   const text = JSON.stringify({ name: "shop", urls: [shop.url], operations, contract: "neutral" });
   const whole = await shortRun(text, { directory: ".", requestsMax: RUN_REQUESTS + RUN_REQUESTS_SPARE });
-  expect(whole).toEqual({ requests: shop.received.length, judgement: expect.any(Object) });
+  expect(whole).toEqual({
+    requests: shop.received.length,
+    judgement: expect.objectContaining({ history: expect.any(Object) }),
+  });
   const stopped = await shortRun(text, { directory: ".", requestsMax: RUN_REQUESTS_SPARE + 3 });
-  expect(stopped.judgement).toContain("more requests");
+  expect(String(stopped.judgement)).toContain("more requests");
   expect(shop.received.length - whole.requests).toBeLessThan(15);
 });

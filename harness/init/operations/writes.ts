@@ -1,12 +1,14 @@
 /** Adds to a proposal what a short run found: what an operation writes, what its retry repeats, and what is undecided. */
+
+import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { reportOf } from "../../report/make-report.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 
-/** A text says why there was no run. */
-export function withWrites(proposal: Proposal, judgement: Judgement | string): Proposal {
-  if (typeof judgement === "string") return withNotes(proposal, [uncheckedBecause(judgement)]);
+/** A failure says why there was no run. */
+export function withWrites(proposal: Proposal, judgement: Judgement | Failure): Proposal {
+  if (judgement instanceof Failure) return withNotes(proposal, [uncheckedBecause(judgement)]);
   const lineOf = (name = ""): string => proposal.operations.find((one) => one.name === name)?.line ?? name;
   const { findings, notes, writes, open, isWatched } = writesSeen(judgement, lineOf);
   return {
@@ -14,7 +16,7 @@ export function withWrites(proposal: Proposal, judgement: Judgement | string): P
     // Of several databases init looks at none, and a run watches all.
     ...(proposal.effects?.isOff && isWatched && { effects: undefined }),
     tables: { ...proposal.tables, seen: writes, open },
-    findings: [...proposal.findings, ...findings],
+    findings: [...proposal.findings, ...findings.map((text) => ({ text }))],
   };
 }
 
@@ -44,11 +46,12 @@ export function writesSeen(judgement: Judgement, lineOf: (name?: string) => stri
     .map(({ operation, name, role, seen }) => `${lineOf(operation)}: ${name}: ${seen} (${role})`);
   const isCutShort = verdict === "inconclusive" && warnings.length === 0;
   const notes = [...omitted, ...(isCutShort ? [`a short run was inconclusive: ${reasons[0]}`] : [])];
-  return { findings: [...new Set(findings)], notes, writes: seen, open: warnings, isWatched: tables.length > 0 };
+  const roles = footprints.map(({ role }) => role);
+  return { findings: [...new Set(findings)], notes, writes: seen, roles, open: warnings, isWatched: tables.length > 0 };
 }
 
-function uncheckedBecause(reason: string): string {
-  return `what a retry writes was not checked, because a short run failed: ${reason.split("\n")[0]}`;
+function uncheckedBecause({ headline }: Failure): string {
+  return `what a retry writes was not checked, because a short run failed: ${headline}`;
 }
 
 function withNotes(proposal: Proposal, notes: readonly string[]): Proposal {

@@ -25,7 +25,7 @@ export function additionsTo(
     !isStarted &&
       "`start` instead of `urls`: a run then kills replicas, injects database faults, and runs interleavings of statements",
     Object.keys(callers ?? mapIn(own, ["callers"])).length < 2 &&
-      "a second caller: a run then checks that callers do not share keys",
+      "a second user in `callers`: a run then checks that users do not share keys",
     isStarted &&
       // A service that holds a duplicate back has no claim that could outlive a request.
       contract.some(({ promise, value }) => promise === "inFlight.answers" && Array.isArray(value)) &&

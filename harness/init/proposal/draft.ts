@@ -1,6 +1,6 @@
 /** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
-import { Failure } from "../../core/fail.ts";
-import { Client, type Exchange } from "../../detect/client.ts";
+import { Failure, isUnauthorized } from "../../core/fail.ts";
+import { Client, type Exchange, refusalOf } from "../../detect/client.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn } from "../../detect/key-place.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
 import {
@@ -103,7 +103,7 @@ export async function acceptedDraft(
   async function* samples(): AsyncGenerator<Sample> {
     yield* candidate.samples;
     // The user's own setup stays as it is.
-    if (candidate.own === undefined && !/\bgot 40[13]\b/.test(problems[0]?.message ?? ""))
+    if (candidate.own === undefined && !(problems[0] && isUnauthorized(problems[0])))
       yield* withOtherValues(candidate.samples[0], open);
   }
   for await (const sample of samples()) {
@@ -114,7 +114,7 @@ export async function acceptedDraft(
       problems.push(error);
     }
   }
-  throw new Failure("not-ready", problems[0]?.message ?? "", { refusal: problems[0]?.refusal });
+  throw new Failure("not-ready", problems[0]?.message ?? "", { cause: problems[0] });
 }
 
 async function accepted(
@@ -193,8 +193,9 @@ function refusedWith(refused: Exchange | undefined, hasWorked = false): never {
     status >= 300 && status < 400 && place !== undefined
       ? adviceOnRedirect(status, place)
       : adviceOn(status, refused?.shown, hasWorked);
-  const words = `it got ${refused?.shown}, expected a 2xx`;
-  throw new Failure("not-ready", `${words}: ${advice}`, { refusal: { status, words } });
+  const guess = `: ${advice}`;
+  const refusal = refused && refusalOf(refused, "first");
+  throw new Failure("not-ready", `it got ${refused?.shown}, expected a 2xx${guess}`, { refusal, guess });
 }
 
 function adviceOnRedirect(status: number, place: string): string {
@@ -203,14 +204,13 @@ function adviceOnRedirect(status: number, place: string): string {
   return `it redirects to ${place}. Give that path${asSuccess}`;
 }
 
-export const NEEDS_DATA =
+const NEEDS_DATA =
   "the request needs data that is not there. Create it with a command in `start.seed`, which runs when the service is ready";
 
 function adviceOn(status: number, shown = "", hasWorked = false): string {
   if (status === 401 || status === 403)
     return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
-  if (/insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(shown))
-    return NEEDS_DATA;
+  if (saysNoData(shown)) return NEEDS_DATA;
   if (status >= 500) return "the service may lack a table, a variable, or data, or the body may be wrong";
   if (status === 404 && /\bkey\b|idempoten/i.test(shown))
     return "the service may take only keys that it has issued. Fetch one with a step of `setup`, and name that step in `once`";
@@ -219,4 +219,8 @@ function adviceOn(status: number, shown = "", hasWorked = false): string {
   if (status === 409 || hasWorked)
     return "an earlier request may have used up one of its values. Write ${operation} there, or create the resource with `setup`";
   return "correct the body of the request";
+}
+
+export function saysNoData(response: string): boolean {
+  return /insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(response);
 }

@@ -144,7 +144,7 @@ const SENT_KEY = { isKeyAssumed: false, isGuess: false };
 test("a key that the request has stays a promise if the service ignores it", async () => {
   const service = await explored([keyed(() => undefined)], {});
   const { findings } = await triedProposal(service, [{ ...service.candidate, ...SENT_KEY }], "");
-  expect(findings).toEqual([expect.stringContaining("a retry got a different response")]);
+  expect(findings).toMatchObject([{ text: expect.stringContaining("a retry got a different response") }]);
 });
 
 test("a recorded step that fills a guest's basket moves to the checkout, which reads no key", async () => {

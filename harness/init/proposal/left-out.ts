@@ -3,31 +3,40 @@ import { Failure } from "../../core/fail.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import type { LeftOut } from "./proposal.ts";
 
+export class NoKeySeen extends Failure {
+  constructor() {
+    super("not-ready", "it declares no key, and was not seen to honour one: name the place of its key");
+  }
+}
+
 /** No operation works. */
 export class NoneAccepted extends Failure {
-  /** Each begins with the line of its candidate. */
-  readonly problems: readonly string[];
+  readonly problems: readonly LeftOut[];
 
-  constructor(message: string, problems: readonly string[]) {
-    super("not-ready", message);
+  constructor(message: string, problems: readonly LeftOut[], facts: ConstructorParameters<typeof Failure>[2]) {
+    super("not-ready", message, facts);
     this.problems = problems;
   }
 }
 
 /** Those of the failure, or of the one that has caused it. */
-export function problemsOf(error: unknown): readonly string[] {
+export function problemsOf(error: unknown): readonly LeftOut[] {
   if (error instanceof NoneAccepted) return error.problems;
   return error instanceof Error ? problemsOf(error.cause) : [];
 }
 
-/** `reasons`: each begins with the line of its candidate. `otherwise`: for a candidate without one. */
+/** `otherwise`: for a candidate without a reason. */
 export function leftOutOf(
   candidates: readonly Candidate[],
-  reasons: readonly string[],
+  reasons: readonly LeftOut[],
   otherwise: string,
 ): readonly LeftOut[] {
   return candidates.map(({ line, name, samples: [sample] }) => {
-    const reason = reasons.find((one) => one.startsWith(`${line}: `) || one.startsWith(`${line} `));
-    return { line, why: reason?.slice(line.length).replace(/^:? /, "") ?? otherwise, draft: { name, sample } };
+    const why = reasons.find((one) => one.line === line)?.why ?? otherwise;
+    return { line, why, draft: { name, sample } };
   });
+}
+
+export function leftOutNote({ line, why }: LeftOut): string {
+  return `left out ${line}: ${why}`;
 }

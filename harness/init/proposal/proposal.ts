@@ -1,5 +1,6 @@
 /** What `init` proposes for a target file. */
 
+import type { Failure } from "../../core/fail.ts";
 import { isCredentialHeader, type KeyPlace } from "../../detect/key-place.ts";
 import type { Observation } from "../../detect/promises/observation.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
@@ -50,6 +51,7 @@ export interface LeftOut {
   /** Such as `POST /orders`. */
   readonly line: string;
   readonly why: string;
+  readonly cause?: Failure | undefined;
   /** What the file would have for it. Undefined: no request was made for it. */
   readonly draft?: { readonly name: string; readonly sample: Sample } | { readonly delivery: readonly string[] };
 }
@@ -66,6 +68,14 @@ export interface ProposedTables {
   readonly count?: readonly string[];
   readonly ignore?: readonly string[];
   readonly open?: readonly Question[];
+}
+
+interface Finding {
+  readonly text: string;
+  /** That of its operation. */
+  readonly line?: string;
+  /** Duplicates at the same moment got different successes. */
+  readonly isRace?: boolean;
 }
 
 export interface Proposal {
@@ -85,7 +95,7 @@ export interface Proposal {
   readonly totals?: Line;
   readonly tables: ProposedTables;
   /** Defects that were seen. */
-  readonly findings: readonly string[];
+  readonly findings: readonly Finding[];
   /** What the user has to know, such as an operation that was left out. */
   readonly notes: readonly string[];
 }
@@ -109,6 +119,8 @@ export interface Given {
   readonly isInstalled?: boolean;
   /** What the user has to know about `place`. */
   readonly notes?: readonly string[];
+  /** What `init` did about calls for which a mock had no route, by names such as `GET /rates at carrier`. */
+  readonly calls?: Readonly<Record<string, "documented" | "guessed" | "unanswered">>;
   /** Instead of `caller`: users that `init` has signed up. */
   readonly callers?: Written;
   /** As the file has them. */

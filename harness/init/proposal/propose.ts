@@ -16,11 +16,11 @@ import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
 import { issuesKey, withIssuedKeys } from "./issued-key.ts";
 import { keyPlacesFor } from "./key-places.ts";
-import { leftOutOf, NoneAccepted } from "./left-out.ts";
-import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
+import { leftOutNote, leftOutOf, NoKeySeen, NoneAccepted } from "./left-out.ts";
+import { isOn, type KeylessOperation, type LeftOut, type Proposal, type ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./spots.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
-import { NO_KEY_SEEN, tryOperation } from "./try-operation.ts";
+import { tryOperation } from "./try-operation.ts";
 import { refusedRepeatNotes, withoutKeyPromises } from "./without-keys.ts";
 
 /** All have their key at one place. */
@@ -36,7 +36,8 @@ const GUESSED_FIELD = "a guess: no place was seen to stop a retry, and this fiel
 export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
   const seen: TriedOperation[] = [];
   const notes: string[] = [];
-  const failures: string[] = [];
+  const failures: LeftOut[] = [];
+  const withoutNeed: LeftOut[] = [];
   // These come first: the others make many items, and a scheduled run may take only some of them.
   const unkeyed: KeylessOperation[] = [];
   const rest: Candidate[] = [];
@@ -45,7 +46,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   for (const candidate of marked.filter((one) => !further.includes(one))) {
     const found = await keylessOrNull(explored, candidate);
     if (found !== null) unkeyed.push(found);
-    if (found === null && issuesKey(candidate, marked)) failures.push(`${candidate.line}: ${ISSUES_KEY}`);
+    if (found === null && issuesKey(candidate, marked)) failures.push({ line: candidate.line, why: ISSUES_KEY });
     else if (found === null || !isOn(found)) rest.push(candidate);
   }
   const tryWithKey = async (candidate: Candidate): Promise<void> => {
@@ -53,26 +54,32 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       const found = await tryOperation(explored, candidate, seen[0]);
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
-      if (typeof found === "string") return;
+      if (typeof found === "string") {
+        withoutNeed.push({ line: candidate.line, why: `needs no key: ${found}` });
+        return;
+      }
       if (found.isKeyGuessed || (found.isKeyRead === false && found.sample.ownSetup === undefined))
         notes.push(unreadKeyNote(candidate, found, seen.length === 0));
       seen.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
-      const mayLackData = error.refusal !== undefined && ![401, 403, 302, 303].includes(error.refusal.status);
+      const mayLackData = error.refusal?.of === "first" && ![401, 403, 302, 303].includes(error.refusal.status);
       if (!candidate.isFurther && mayLackData) explored.onRefused?.(candidate);
       // The user's operation stays in the file, and would stop every run.
       if (candidate.own !== undefined)
         throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
-      failures.push(`${candidate.line}: ${error.message}`);
+      failures.push({ line: candidate.line, why: error.message, cause: error });
     }
   };
   for (const candidate of rest) await tryWithKey(candidate);
   // In a recording without any key, the likeliest write is tested as if the user had named it.
-  const ignoresKeys = ({ line }: Candidate): string => `${line}: ${NO_KEY_SEEN}`;
-  const recorded = rest.find((one) => one.hasWorked && failures.includes(ignoresKeys(one)));
+  const ignoresKeys =
+    ({ line }: Candidate) =>
+    (one: LeftOut) =>
+      one.line === line && one.cause instanceof NoKeySeen;
+  const recorded = rest.find((one) => one.hasWorked && failures.some(ignoresKeys(one)));
   if (recorded && seen.length + unkeyed.length === 0 && rest.every(({ isKeyAssumed }) => isKeyAssumed)) {
-    failures.splice(failures.indexOf(ignoresKeys(recorded)), 1);
+    failures.splice(failures.findIndex(ignoresKeys(recorded)), 1);
     await tryWithKey({ ...recorded, isGuess: false });
   }
   const firstFailures = failures.length;
@@ -98,21 +105,21 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     tried.map(({ line }) => line),
     failures,
   );
-  const isKeyless = (text: string): boolean => keyless.some(({ line }) => text.startsWith(`${line}: `));
+  const isKeyless = (one: LeftOut): boolean => keyless.some(({ line }) => line === one.line);
   const problems = [...chosen.problems, ...ofFurther.filter((one) => !isKeyless(one))];
-  const [problem, ...more] = obstacles.map(oneLine);
+  const [problem, ...more] = obstacles;
   if (problem !== undefined) {
     const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
-    throw new NoneAccepted(`${problem}${others}`, [...problems, ...notes]);
+    const { line, why, cause } = problem;
+    throw new NoneAccepted(oneLine(`${line}: ${why}${others}`), [...problems, ...withoutNeed], { cause });
   }
   const { kept, ...groundTruth } =
     explored.database === null || explored.given.own?.["effects"] !== undefined
       ? { ...withoutGroundTruth(NO_DATABASE), kept: tried }
       : await groundTruthOf(tried, explored.database, on);
   for (const { line } of tried.filter((one) => !kept.includes(one))) {
-    problems.push(
-      `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
-    );
+    const why = `its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`;
+    problems.push({ line, why });
   }
   const seesEffects = explored.given.own?.["effects"] !== undefined || groundTruth.effects?.isOff !== true;
   const observationsOf = ({ observations, lines }: TriedOperation): readonly Observation[] =>
@@ -123,7 +130,10 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     const harms = observationsOf(operation).filter(
       ({ actual, promise }) => actual !== undefined && (isKeyRead !== false || promise !== "fingerprint"),
     );
-    return [...own, ...harms.map((one) => one.seen)].map((finding) => `${line}: ${finding}`);
+    return [
+      ...own.map((seen) => ({ line, text: `${line}: ${seen}` })),
+      ...harms.map(({ seen, race }) => ({ line, text: `${line}: ${seen}`, isRace: race !== undefined })),
+    ];
   });
   // A run watches the databases that it starts, and those of its queries.
   const isFound =
@@ -135,14 +145,14 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     keyless,
     leftOut: leftOutOf(
       candidates.filter(({ line }) => ![...kept, ...keyless].some((one) => one.line === line)),
-      [...problems, ...notes],
+      [...problems, ...withoutNeed],
       "it was not seen to take a key, or to count once",
     ),
     contract: contractFrom([...kept.flatMap(observationsOf), ...shortKeys(tried[0])]),
     ...groundTruth,
     tables: explored.database?.hasLog && !isFound ? { on } : {},
     findings,
-    notes: [...notes, ...problems.map((one) => `left out ${one}`)],
+    notes: [...notes, ...problems.map(leftOutNote)],
   };
 }
 

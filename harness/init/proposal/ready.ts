@@ -4,19 +4,24 @@ import { Failure } from "../../core/fail.ts";
 import { sendCounted, type Traffic } from "../../detect/traffic.ts";
 
 const PATHS = [
-  ...[
-    "/health",
-    "/healthz",
-    "/ready",
-    "/readyz",
-    "/healthcheck",
-    "/_health",
-    "/_healthcheck",
-    "/actuator/health",
-    "/up",
-  ],
-  ...["/status", "/ping", "/api/health", "/", "/version", "/robots.txt", "/openapi.json"],
-  ...["/health/", "/admin/login/"],
+  "/health",
+  "/healthz",
+  "/ready",
+  "/readyz",
+  "/healthcheck",
+  "/_health",
+  "/_healthcheck",
+  "/actuator/health",
+  "/up",
+  "/status",
+  "/ping",
+  "/api/health",
+  "/",
+  "/version",
+  "/robots.txt",
+  "/openapi.json",
+  "/health/",
+  "/admin/login/",
 ];
 const HINTS_MAX = 4;
 /** The wait before each round. A service may respond with 503 while it warms up. */

@@ -6,6 +6,7 @@ import type { KeyPlace } from "../../detect/key-place.ts";
 import { UNSEEN } from "../../detect/promises/observation.ts";
 import { ranked, type Written, writtenRequest } from "../../detect/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
+import { leftOutNote } from "./left-out.ts";
 import { completedText } from "./partial-text.ts";
 import { placeLines } from "./place-lines.ts";
 import { callersOf, type Given, isOn, type KeylessOperation, type LeftOut, type Proposal } from "./proposal.ts";
@@ -41,7 +42,8 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
     ...tableLines(given, proposal.tables),
   ];
   const foot = [...linesOf(true), ...tableComments(proposal.tables), ...leftOutLines(proposal.leftOut)];
-  const head = [HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes.filter((one) => !one.startsWith("left out "))];
+  const inFoot = proposal.leftOut.map(leftOutNote);
+  const head = [HEAD, ...findings.map(({ text }) => `FOUND ${text}`), ...notes.filter((one) => !inFoot.includes(one))];
   return `${lined(head.map(comment))}\n${completed(own, body)}${footText(foot)}`;
 }
 
@@ -135,7 +137,7 @@ function leftOutLines(all: readonly LeftOut[]): readonly string[] {
         : "delivery" in draft
           ? ["deliveries", draft.delivery]
           : ["operations", namedLines(draft.name, draft)];
-    return [comment(`left out ${line}: ${why}`), ...(key === "" ? [] : below(key, lines)).map((one) => `#   ${one}`)];
+    return [comment(leftOutNote({ line, why })), ...(key === "" ? [] : below(key, lines)).map((one) => `#   ${one}`)];
   });
 }
 

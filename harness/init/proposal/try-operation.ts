@@ -1,7 +1,7 @@
 /** Tries one operation at the service, and proposes its lines of the target file. */
 import { Failure } from "../../core/fail.ts";
 import { withValue } from "../../core/payload-text.ts";
-import type { Exchange } from "../../detect/client.ts";
+import { type Exchange, refusalOf } from "../../detect/client.ts";
 import { RESOURCE_REQUESTS } from "../../detect/ground-truth/resource-ledger.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { Identity } from "../../detect/identity.ts";
@@ -21,6 +21,7 @@ import { invalidOf, outcomeOf, plainFields, REQUESTS_PER_FIELD } from "./fields.
 import { JOB_REQUESTS_MAX, jobOf } from "./job.ts";
 import { keyNeedOf, NEED_REQUESTS, needlessByMethod } from "./key-need.ts";
 import { KEY_SEARCH_REQUESTS, withKeyFound } from "./key-search.ts";
+import { NoKeySeen } from "./left-out.ts";
 import { findReference, REQUESTS_PER_SPOT } from "./reference.ts";
 import { keysInMemory } from "./replicas.ts";
 import { RETRY_REQUESTS } from "./retry-evidence.ts";
@@ -31,7 +32,6 @@ import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { USED_UP_TRIES_MAX, withoutUsedUp, withWorkingNumber } from "./used-up.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
-export const NO_KEY_SEEN = "it declares no key, and was not seen to honour one: name the place of its key";
 const KNOWN_BY_PAYLOAD = "it knows a repeat by its payload or its data, and not by a key, so no other payload is sent";
 const NO_BODY =
   "it has no body, in which the other operations have their key. If it takes no key, write it with `once` or `scheduled`";
@@ -77,7 +77,7 @@ export async function tryOperation(
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
       first ??= error;
-      const changed = tries < triesMax ? withoutUsedUp(next, error.message) : null;
+      const changed = tries < triesMax ? withoutUsedUp(next, error) : null;
       if (changed === null) throw first;
       next = changed;
     }
@@ -108,8 +108,15 @@ async function tryAsItIs(
   const isDownstream = (await processor?.account())?.calls.some((one) => one.reference === referenced.sent.reference);
   const plain: TriedOperation = {
     ...referenced,
-    ...{ name: candidate.name, line: candidate.line, isNamed: candidate.isNamed ?? false, client, key: draft.key },
-    ...{ observations: [], findings: [], needless: null, isKeyRead: null },
+    name: candidate.name,
+    line: candidate.line,
+    isNamed: candidate.isNamed ?? false,
+    client,
+    key: draft.key,
+    observations: [],
+    findings: [],
+    needless: null,
+    isKeyRead: null,
     isKeyGuessed: draft.isKeyGuessed,
     lines: {
       success: { value: [...new Set(successes)], seen: "the response to a plain request" },
@@ -122,7 +129,7 @@ async function tryAsItIs(
   const varied = mayVary && needlessByMethod(client.operation.request) === null ? await withWorkingNumber(draft) : null;
   if (varied !== null) return tryAsItIs(explored, { ...candidate, samples: [varied] }, earlier);
   if (next.isError) return failing(plain, next);
-  if (!next.isSuccess) return needlessByMethod(client.operation.request) ?? unrepeatable(next.shown);
+  if (!next.isSuccess) return needlessByMethod(client.operation.request) ?? unrepeatable(next);
   try {
     const tried = await withPromises(plain, draft, candidate, database, writes, earlier);
     if (typeof tried === "string") return tried;
@@ -130,10 +137,7 @@ async function tryAsItIs(
   } catch (error) {
     if (!(error instanceof PlainRequestFailed)) throw error;
     if (error.exchange.isError) return failing(plain, error.exchange);
-    // The caller puts the route before the message.
-    throw new Failure(error.code, error.message.replace(/^\S+ \S+/, "it succeeded at first, and then"), {
-      cause: error,
-    });
+    return unrepeatable(error.exchange);
   }
 }
 
@@ -162,7 +166,7 @@ async function withPromises(
   if (!isKeyRead && needless !== null) return needless;
   const knowsRepeats = isKnownByPayload || refusesRepeats;
   if (!isKeyRead && !isKnownByPayload && !(refusesRepeats && sample.ownSetup) && candidate.isGuess)
-    throw new Failure("not-ready", NO_KEY_SEEN);
+    throw new NoKeySeen();
   if (!isKeyRead && knowsRepeats && candidate.isKeyAssumed && earlier === undefined) {
     // Whatever a used key gets is about a unique field, and another payload is another request.
     const keyless = draft.clientFor(sample, invalidKeys);
@@ -191,10 +195,11 @@ function withSporadicErrors(tried: TriedOperation, { sporadicErrors: errors }: T
   return { ...tried, findings: [...tried.findings, finding] };
 }
 
-function unrepeatable(shown: string): never {
+function unrepeatable(exchange: Exchange): never {
   throw new Failure(
     "not-ready",
-    `it succeeded once, and then got ${shown}. A run sends it many times: write \${operation} into the fields that must be unique, or create the resources that it uses up with a \`setup\``,
+    `it succeeded at first, and then got ${exchange.shown}. A run sends it many times: write \${operation} into the fields that must be unique, or create the resources that it uses up with a \`setup\``,
+    { refusal: refusalOf(exchange, "repeat") },
   );
 }
 

@@ -1,4 +1,6 @@
 /** Changes a request that the service accepts only once, so that a run can send it many times. */
+
+import type { Failure } from "../../core/fail.ts";
 import { stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { type Candidate, type Leaf, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
@@ -7,17 +9,17 @@ import type { Draft } from "./draft.ts";
 /** A refusal may name one taken value at a time, and each try moves one step. */
 export const USED_UP_TRIES_MAX = 4;
 const NUMBER_TRIES_MAX = 4;
-const CONFLICT = /^it (?:succeeded [\w ]+, and then )?got 409 (.*?)(?:\. A run sends|, expected a)/;
-const WORKED_BEFORE = /^it succeeded [\w ]+, and then got 4/;
 
-/** `problem`: why the trial of the candidate failed. Null: it suggests no change. */
-export function withoutUsedUp(candidate: Candidate, problem: string): Candidate | null {
+/** Null: the failure of its trial suggests no change. */
+export function withoutUsedUp(candidate: Candidate, { refusal }: Failure): Candidate | null {
   const changed = (change: (sample: Sample) => Sample): Candidate | null => {
     const [first, ...others] = candidate.samples;
     return change(first) === first ? null : { ...candidate, samples: [change(first), ...others.map(change)] };
   };
-  const conflict = CONFLICT.exec(problem)?.[1] ?? "";
-  const mayMove = candidate.isReplayed && candidate.own === undefined && WORKED_BEFORE.test(problem);
+  if (refusal === undefined || refusal.of === "setup") return null;
+  const conflict = refusal.status === 409 ? refusal.shown : "";
+  const mayMove =
+    candidate.isReplayed && candidate.own === undefined && refusal.of === "repeat" && refusal.status >= 400;
   return changed((sample) => withNewValues(sample, conflict)) ?? (mayMove ? changed(withLastStepAsOwn) : null);
 }
 

@@ -1,5 +1,6 @@
 /** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
 
+import type { Failure } from "../../core/fail.ts";
 import type { Written } from "../../detect/sample.ts";
 import { TEST_SECRET } from "../../detect/test-values.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -14,9 +15,10 @@ import { readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable } from "../project/settings/variables.ts";
 import { sqlKindOf } from "../project/stacks/stack.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { NOT_SEEN } from "../start/database-check.ts";
+import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/project.ts";
 import { blockNotes } from "../start/sandbox.ts";
+import { mayLackTable, outputOf } from "./lead.ts";
 
 export interface Retraction {
   /** The name of the variable, or the key of `start`. */
@@ -32,18 +34,17 @@ const STEPS = [
 ] as const;
 const ERROR_CHARACTERS_MAX = 200;
 const NO_FILE = /cannot find module|no such file|ERR_UNSUPPORTED_DIR_IMPORT/i;
-const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|^.*\bgot 500\b/;
 const COMPILER = /(?<=^|&& )(?:npx |node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
 const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma generate)?/;
 
-/** `text`: the message of the failure, with the last lines of the process. */
-export function retractions(text: string, given: Given, service: Service): readonly Retraction[] {
-  const finders = text.startsWith("start.install")
-    ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
-    : text.startsWith(NOT_SEEN)
-      ? [withSqlFiles]
-      : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
-  return finders.flatMap((find) => find(text, given, service));
+export function retractions(failure: Failure, given: Given, service: Service): readonly Retraction[] {
+  const finders =
+    failure.step === "install"
+      ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
+      : unseenDatabaseOf(failure)?.isRunning
+        ? [withSqlFiles]
+        : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
+  return finders.flatMap((find) => find(failure, given, service));
 }
 
 /** Settings often have the name of their variable in small letters. */
@@ -52,8 +53,9 @@ export function namesVariable(text: string, name: string): boolean {
 }
 
 /** The client of a third party may refuse an empty key. Its error, or its stack, then names that party. */
-function withOutsideKeys(text: string, given: Given, { variables }: Service): readonly Retraction[] {
+function withOutsideKeys(failure: Failure, given: Given, { variables }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
+  const text = outputOf(failure);
   const words = text.toLowerCase().split(/[\W_]+/);
   const empty = variables.filter(({ name, why }) => why === KEEPS_CALLS_OFF && isProposed(given, ["env", name], ""));
   const named = empty.filter(({ name }) => words.includes(partyOf(name)));
@@ -65,9 +67,9 @@ function withOutsideKeys(text: string, given: Given, { variables }: Service): re
   return [{ subject: "outside keys", title, given: noted(given, { ...start, env }, note) }];
 }
 
-function withoutVariables(text: string, given: Given, service: Service): readonly Retraction[] {
+function withoutVariables(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
-  const log = text.replace(/.*/, "");
+  const { log = "" } = failure;
   const named = service.variables.filter((one) => namesVariable(log, one.name) && !isShield(one, service));
   return [...new Set([...named, ...quotedVariables(log, service)])]
     .filter(({ name, value, why }) => why !== KEEPS_CALLS_OFF && isProposed(given, ["env", name], value))
@@ -107,9 +109,9 @@ function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean
 }
 
 /** Only Prisma's migrations need the engine that it downloads, and the project's files of SQL can replace them. */
-function withoutEngine(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
+function withoutEngine(failure: Failure, given: Given, { steps, project }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
-  if (!text.includes("schema-engine") || !isProposed(given, ["install"], steps["install"])) return [];
+  if (!failure.log?.includes("schema-engine") || !isProposed(given, ["install"], steps["install"])) return [];
   const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
   const migrate = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : start["migrate"];
   if (migrate === undefined) return [];
@@ -122,10 +124,10 @@ function withoutEngine(text: string, given: Given, { steps, project }: Service):
 }
 
 /** An earlier install may have generated the client, or the service may not need it. */
-function withoutGenerate(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
+function withoutGenerate(failure: Failure, given: Given, { steps, project }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const install = String(start["install"]).replace(" && npx prisma generate", "");
-  const isOfPrisma = /prisma/i.test(text.replace(/.*/, "")) && install !== start["install"];
+  const isOfPrisma = /prisma/i.test(outputOf(failure)) && install !== start["install"];
   if (!isOfPrisma || !isProposed(given, ["install"], steps["install"])) return [];
   const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
   const ofFiles = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : undefined;
@@ -135,10 +137,10 @@ function withoutGenerate(text: string, given: Given, { steps, project }: Service
 }
 
 /** The compiler ends with 2 if it has found errors and has written its files. */
-function withTypeErrors(text: string, given: Given, { steps }: Service): readonly Retraction[] {
+function withTypeErrors(failure: Failure, given: Given, { steps }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const install = String(start["install"]).replace(COMPILER, (tsc) => `(${tsc} || test $? = 2)`);
-  const isCompiled = /error TS\d+/.test(text) && /exit code 2\b/.test(text) && install !== start["install"];
+  const isCompiled = /error TS\d+/.test(outputOf(failure)) && failure.exitCode === 2 && install !== start["install"];
   if (!isCompiled || !isProposed(given, ["install"], steps["install"])) return [];
   const note = "the project has type errors, so start.install goes on after them";
   return [
@@ -151,27 +153,28 @@ function withTypeErrors(text: string, given: Given, { steps }: Service): readonl
 }
 
 /** A team that always runs its sources does not notice a broken build. The files of an old build must not be tested. */
-function withoutBuild(_: string, given: Given, service: Service): readonly Retraction[] {
+function withoutBuild(_: Failure, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const [install] = DOWNLOADS.exec(String(start["install"])) ?? [];
   const isBuilt = install !== undefined && install !== start["install"] && start["beside"] === undefined;
   if (!isBuilt || !isProposed(given, ["install"], service.steps["install"])) return [];
   const unbuilt = { ...given, place: { ...given.place, start: { ...start, install } } };
   return otherCommands(unbuilt, service, "the build failed")
-    .filter(({ title }) => /\.[cm]?ts\b/.test(title))
+    .filter(({ command }) => /\.[cm]?ts\b/.test(command))
     .map((one) => ({ ...one, subject: "install" }));
 }
 
 /** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */
-function withSqlFiles(text: string, given: Given, service: Service): readonly Retraction[] {
+function withSqlFiles(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   const { steps, project, title } = service;
   const start = mapIn(given.place, ["start"]);
   const kind = sqlKindOf(project.stack?.libraries ?? "");
-  const hasFailed = text.startsWith("start.migrate") && isProposed(given, ["migrate"], steps["migrate"]);
+  const hasFailed = failure.step === "migrate" && isProposed(given, ["migrate"], steps["migrate"]);
+  const unseen = unseenDatabaseOf(failure);
   // A service that connects only at its first request has created no tables at its start.
   const isLate =
-    text.startsWith(`${NOT_SEEN}\n`) && service.variables.some(({ value }) => value.includes(`\${${kind}`));
-  const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || NO_TABLE.test(text));
+    unseen?.isRunning && !unseen.file && service.variables.some(({ value }) => value.includes(`\${${kind}`));
+  const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || mayLackTable(failure));
   const ofFiles = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
   const migrate = ofFiles ?? (isMissing ? readmeSqlCommand(project.files, kind) : undefined);
   const source = ofFiles === undefined ? "the SQL of the README" : "the files of SQL";
@@ -188,8 +191,8 @@ function withSqlFiles(text: string, given: Given, service: Service): readonly Re
 }
 
 /** A script may be out of use, because the service creates its tables or its data by itself. */
-function withoutStep(text: string, given: Given, { steps }: Service): readonly Retraction[] {
-  const [subject, title, advice] = STEPS.find(([name]) => text.startsWith(`start.${name}`)) ?? [];
+function withoutStep(failure: Failure, given: Given, { steps }: Service): readonly Retraction[] {
+  const [subject, title, advice] = STEPS.find(([name]) => name === failure.step) ?? [];
   const isGuessed = (name: string): boolean =>
     isProposed(given, [name], steps[name]) || (name === "seed" && isProposed(given, [name], steps["prepare"]));
   if (subject === undefined || title === undefined || !isGuessed(subject)) return [];
@@ -198,7 +201,7 @@ function withoutStep(text: string, given: Given, { steps }: Service): readonly R
   const making = subject === "migrate" ? makingIn(String(step)) : undefined;
   if (making !== undefined && making !== step && blockNotes(given).length === 0) {
     const failed = String(step).replace(`${making} && `, "");
-    const note = `\`${failed}\` failed, so start.migrate only copies the project. ${advice}${errorIn(text)}`;
+    const note = `\`${failed}\` failed, so start.migrate only copies the project. ${advice}${errorIn(failure)}`;
     return [{ subject, title, given: noted(given, { ...rest, migrate: making }, note) }];
   }
   // Without a migration, the tables exist only after the service has started.
@@ -212,41 +215,47 @@ function withoutStep(text: string, given: Given, { steps }: Service): readonly R
     {
       subject,
       title,
-      given: noted(given, start, `\`${step}\` failed, so the file has no start.${subject}. ${advice}${errorIn(text)}`),
+      given: noted(
+        given,
+        start,
+        `\`${step}\` failed, so the file has no start.${subject}. ${advice}${errorIn(failure)}`,
+      ),
     },
   ];
 }
 
 /** A sentence with the line of a step's log that most likely says why it failed. */
-function errorIn(text: string): string {
-  const lines = text
+function errorIn(failure: Failure): string {
+  const lines = outputOf(failure)
     .split("\n")
-    .slice(1)
     .map((line) => withoutEnvironment(line).trim());
-  const log = lines.filter((line) => line !== "" && !/^(likely fix:|npm |at |\(Background)/.test(line));
+  const log = lines.filter((line) => line !== "" && !/^(npm |at |\(Background)/.test(line));
   const line = log.findLast((one) => /error|fail|fatal|exception/i.test(one)) ?? log.at(-1);
   return line === undefined ? "" : `. Its error: ${line.slice(0, ERROR_CHARACTERS_MAX)}`;
 }
 
 /** A build may lack the file of the command, a file that the compiler does not copy, or a path behind an alias. */
-function withOtherCommands(text: string, given: Given, service: Service): readonly Retraction[] {
+function withOtherCommands(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   const { command = "" } = service.project.stack ?? {};
   const paths = command.split(" ").filter((word) => /\w[./]\w/.test(word));
-  const lines = text.split("\n").filter((line) => NO_FILE.test(line));
+  const lines = outputOf(failure)
+    .split("\n")
+    .filter((line) => NO_FILE.test(line));
   const missing = paths.find((path) => lines.some((line) => line.includes(path.replace(/^\.\//, ""))));
   if (missing !== undefined) return otherCommands(given, service, `\`${command}\` found no ${missing}`);
   const isOwnFile = lines.some((line) => /'(\.{0,2}|[@~]|src)\/(?!.*node_modules)/.test(line));
-  const isOfReplica = isOwnFile && !text.startsWith("start.");
+  const isOfReplica = isOwnFile && failure.step === undefined && failure.service?.at !== "step";
   return isOfReplica ? otherCommands(given, service, `\`${command}\` did not find a file of the project`) : [];
 }
 
-export function otherCommands(given: Given, { steps, project }: Service, why: string): readonly Retraction[] {
+export function otherCommands(given: Given, { steps, project }: Service, why: string) {
   const { command = "", otherCommands: others = [] } = project.stack ?? {};
   const start = mapIn(given.place, ["start"]);
   const whole = String(start["command"]);
   if (!isProposed(given, ["command"], steps["command"]) || !whole.includes(command)) return [];
   return others.map((other) => ({
     subject: "command",
+    command: other,
     title: `\`${other}\``,
     given: noted(
       given,

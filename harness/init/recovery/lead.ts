@@ -20,8 +20,19 @@ export interface Lead {
   readonly isUnsolved?: (failure: Failure) => boolean;
 }
 
+const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|no such table/;
+
 export function causesOf(error: unknown): readonly Failure[] {
   return error instanceof Failure ? [error, ...causesOf(error.cause)] : [];
+}
+
+/** The service's own words: its response, and its last lines. */
+export function outputOf({ refusal, log }: Failure): string {
+  return [refusal?.shown, log].filter(Boolean).join("\n");
+}
+
+export function mayLackTable(failure: Failure): boolean {
+  return failure.refusal?.status === 500 || NO_TABLE.test(outputOf(failure));
 }
 
 export function changed(given: Given, title: string, start: Written, why: string): Change {

@@ -1,14 +1,11 @@
 /** The `likely fix` of a failed start may name a value for a variable. `init` then tries it. */
-import type { Failure } from "../../core/fail.ts";
+import type { Failure, LikelyFix } from "../../core/fail.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Service } from "../start/project.ts";
 import { isProposed } from "./guesses.ts";
-import { type Change, changed, type Lead } from "./lead.ts";
+import { type Change, changed, type Lead, outputOf } from "./lead.ts";
 
-const FIX = /^\s*likely fix: (.*)/m;
-const ADDRESS = /"([^"]*\$\{(postgres|mysql)\.host\}[^"]*)"/;
-const SETTING = /\bAdd (\w+): ([\w-]+) to start\.env/;
 /** A fix names one driver of SQLAlchemy as an example. */
 const DRIVERS: Readonly<Record<string, readonly string[]>> = {
   psycopg: ["psycopg2", "pg8000"],
@@ -17,19 +14,18 @@ const DRIVERS: Readonly<Record<string, readonly string[]>> = {
 };
 const NO_DRIVER = /No module named '(psycopg2?|pg8000|asyncpg|pymysql|mysql)'/;
 
-export function namedFixLeads({ message }: Failure, given: Given, service: Service): readonly Lead[] {
-  const [, fix] = FIX.exec(message) ?? [];
+export function namedFixLeads({ fix }: Failure, given: Given, service: Service): readonly Lead[] {
   if (fix === undefined) return [];
   const changes = [...withAddresses(fix, given, service), ...withSetting(fix, given)];
-  const isUnsolved = (next: Failure) => next.message.includes(fix) || NO_DRIVER.test(next.message);
-  return changes.length === 0 ? [] : [{ subject: fix, changes, isUnsolved }];
+  const isUnsolved = (next: Failure) => next.fix?.text === fix.text || NO_DRIVER.test(outputOf(next));
+  return changes.length === 0 ? [] : [{ subject: fix.text, changes, isUnsolved }];
 }
 
-function withAddresses(fix: string, given: Given, { variables }: Service): readonly Change[] {
-  const [, address, store] = ADDRESS.exec(fix) ?? [];
+function withAddresses({ address }: LikelyFix, given: Given, { variables }: Service): readonly Change[] {
   if (address === undefined) return [];
   const start = mapIn(given.place, ["start"]);
   const env = mapIn(start, ["env"]);
+  const store = address.includes("${mysql") ? "mysql" : "postgres";
   const whole = new RegExp(`^\\$\\{${store}\\}(\\?|$)|\\$\\{${store}\\.host\\}.*\\$\\{${store}\\.database\\}(\\?|$)`);
   const isOurs = (name: string): boolean =>
     (given.reasons?.[`start/env/${name}`] ?? "given") !== "given" ||
@@ -45,8 +41,8 @@ function withAddresses(fix: string, given: Given, { variables }: Service): reado
     });
 }
 
-function withSetting(fix: string, given: Given): readonly Change[] {
-  const [, name, value] = SETTING.exec(fix) ?? [];
+function withSetting({ variable }: LikelyFix, given: Given): readonly Change[] {
+  const { name, value } = variable ?? {};
   const start = mapIn(given.place, ["start"]);
   const env = mapIn(start, ["env"]);
   if (name === undefined || name in env) return [];

@@ -1,6 +1,6 @@
 /** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
 import { readFile } from "node:fs/promises";
-import { Failure } from "../../core/fail.ts";
+import { Failure, isUnauthorized } from "../../core/fail.ts";
 import type { Sample } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { takenPortIn } from "../../environment/start/likely-fix.ts";
@@ -12,11 +12,11 @@ import type { Output } from "../output.ts";
 import { STRIPE_BY_HOST } from "../project/dependencies.ts";
 import { hasStripeKey } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { NOT_SEEN } from "../start/database-check.ts";
+import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/project.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";
 import { namesVariable, retractions } from "./guesses.ts";
-import { type Change, causesOf, changed, type Lead } from "./lead.ts";
+import { type Change, causesOf, changed, type Lead, outputOf } from "./lead.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
@@ -84,22 +84,22 @@ function withoutRepeats<One extends Change>(changes: readonly One[]): One[] {
 function leadOf(failure: Failure, given: Given, service: Service, recorded: readonly Sample[]): Lead | null {
   const { project } = service;
   const start = mapIn(given.place, ["start"]);
-  const [, cause = failure] = causesOf(failure);
-  const text = cause.message.replace(/\nlikely fix: .*/, "");
+  const text = outputOf(failure);
   if ("compose" in start) return null;
-  if (cause.step === "install" || text.startsWith(NOT_SEEN)) return guessLead(cause, text, given, service);
-  const port = otherPortOf(failure) ?? (cause.service?.replica === 0 ? takenPortIn(text) : undefined);
+  if (failure.step === "install" || unseenDatabaseOf(failure)?.isRunning) return guessLead(failure, given, service);
+  const port = otherPortOf(failure) ?? (failure.service?.replica === 0 ? takenPortIn(text) : undefined);
   if (port !== undefined) {
     const moves = portMoves(start, port, project.files);
     const changes = moves.map((one) => changed(given, one.title, one.start, "moves the port"));
     // A command may end at an argument that it does not know.
-    const isUnsolved = (next: Failure) =>
-      causesOf(next).some((one) => one.service?.replica === 0 || one.step === "install");
+    const isUnsolved = (next: Failure) => next.service?.replica === 0 || next.step === "install";
     return { subject: PORT, changes, isUnsolved };
   }
-  const [, status, refusal = ""] = /\bgot ([45]\d\d) (.*), expected a 2xx/.exec(text) ?? [];
-  const headers = status?.startsWith("4") ? askedHeaders(refusal) : [];
-  const wantsToken = status === "401" || (status === "403" && /token/i.test(refusal));
+  // Only the requests that `init` makes can get another header.
+  const refusal = failure.refusal?.of === "first" || failure.refusal?.of === "setup" ? failure.refusal : undefined;
+  const { status = 0, shown = "" } = refusal ?? {};
+  const headers = status >= 400 && status < 500 ? askedHeaders(shown) : [];
+  const wantsToken = status === 401 || (status === 403 && /token/i.test(shown));
   const header = headers[0]?.[0] ?? (wantsToken ? "authorization" : undefined);
   // The user's own value must not be replaced.
   if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
@@ -110,39 +110,31 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
     return {
       subject: header,
       changes,
-      isUnsolved: ({ message }) =>
-        /\bgot 40[13]\b/.test(message) && !askedHeaders(message.replace(/, expected.*/s, ""))[0],
+      isUnsolved: (next) => isUnauthorized(next) && askedHeaders(next.refusal?.shown ?? "").length === 0,
     };
   }
-  if (status === undefined ? cause.service === undefined : !status.startsWith("5")) return null;
+  if (status < 400 ? failure.service === undefined : status < 500) return null;
   const env = mapIn(start, ["env"]);
-  const log = status === undefined ? text.replace(/.*\n/, "") : text.replace(/, expected a 2xx.*/, "");
-  const variables = askedVariables(log, Object.keys(env), project);
+  const variables = askedVariables(text, Object.keys(env), project);
   if (variables.length > 0) {
     const names = variables.map(({ name }) => name).join(", ");
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
     const change = changed(given, names, { ...start, env: { ...env, ...more } }, "the service asked for it");
     return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
   }
-  return guessLead(cause, text, given, service);
+  return guessLead(failure, given, service);
 }
 
-function guessLead(cause: Failure, text: string, given: Given, service: Service): Lead | null {
+function guessLead(failure: Failure, given: Given, service: Service): Lead | null {
   const env = mapIn(given.place, ["start", "env"]);
-  const changes = retractions(text, given, service);
+  const changes = retractions(failure, given, service);
   const subject = changes[0]?.subject;
   if (subject === undefined) return null;
-  // The failure ends with the notes of `init`, and one of them names the variable.
-  const notes = changes.flatMap((one) => one.given.notes ?? []);
-  const withoutNotes = (message: string) => notes.reduce((rest, note) => rest.replaceAll(note, ""), message);
   // The service may need the variable, or may have named it by chance.
   const isUnsolved = (next: Failure) =>
-    causesOf(next).some(
-      ({ message, step }) =>
-        message === cause.message ||
-        step === subject ||
-        (subject in env && namesVariable(withoutNotes(message), subject)),
-    );
+    (next.headline === failure.headline && next.log === failure.log) ||
+    next.step === subject ||
+    (subject in env && namesVariable(outputOf(next), subject));
   return { subject: `guessed ${subject}`, changes, isUnsolved };
 }
 
@@ -155,7 +147,7 @@ function withOwnTokens(given: Given, { project, variables }: Service, recorded: 
   const before = mapIn(start, ["env"]);
   return ownTokens(project, before, variables, recorded).map(({ env, header, value, hasRecordedClaims }) => {
     const title = `${hasRecordedClaims ? "the recorded claims in " : ""}a token that it signs with the test secret`;
-    const signing = changed(given, title, { ...start, env: { ...before, ...env } }, "signs the token of the caller");
+    const signing = changed(given, title, { ...start, env: { ...before, ...env } }, "signs the token of the user");
     return { title, given: withHeader(signing.given, header, value) };
   });
 }

@@ -4,31 +4,33 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { fixLine, likelyFix } from "../../environment/start/likely-fix.ts";
+import { likelyFix } from "../../environment/start/likely-fix.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { Output } from "../output.ts";
 import { projectAt, startOf } from "../project/project.ts";
 import { withPortInBuild } from "../project/stacks/go-overlay.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { NOT_SEEN } from "../start/database-check.ts";
+import { UnseenDatabase } from "../start/database-check.ts";
 import { placeOf } from "../start/place.ts";
 import { withObservation } from "./observation.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 
 const GO = { "go.mod": "module shop\nrequire github.com/lib/pq v1.10.9", "go.sum": "" };
 const main = (body: string) => ({ ...GO, "main.go": `package main\nfunc main() {\n${body}\n}\n` });
-const ENDED = "replica 0 ended with exit code 0 before it was ready";
-const NO_DATABASE = 'replica 0 ended:\nFATAL: database "shop" does not exist';
+const ended = (facts: Partial<Failure> = {}) =>
+  new Failure("not-ready", "", { service: { at: "start", replica: 0, isLate: false }, exitCode: 1, ...facts });
+const ENDED = ended({ exitCode: 0 });
+const NO_DATABASE = ended({ log: 'FATAL: database "shop" does not exist' });
 
 /** The first `start`, and that of each try. */
-async function plans(text: string, files: Readonly<Record<string, string>>, own = {}) {
+async function plans(failure: Failure, files: Readonly<Record<string, string>>, own = {}) {
   const directory = await temporaryFiles(files);
   const project = projectAt(directory);
   if (project.stack === null) throw new Error("found no project");
   const service = { ...startOf(project, project.stack, []), project, title: "Shop", workers: [], notes: [] };
   const { place = {}, reasons = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
   const given = { name: "shop", place, reasons, caller: {}, directory, own };
-  const leads = [evidentLeads, lastLeads].flatMap((find) => find(new Failure("not-ready", text), given, service));
+  const leads = [evidentLeads, lastLeads].flatMap((find) => find(failure, given, service));
   const tries = leads.flatMap(({ changes }) => changes.map((one) => mapIn(one.given.place, ["start"])));
   return { first: mapIn(place, ["start"]), tries, project, given, service };
 }
@@ -41,7 +43,10 @@ test("a switch with which the program ends moves to the preparation", async () =
 });
 
 test("a program that prints its commands is started with the one that serves", async () => {
-  const { tries } = await plans(`${ENDED}\nAvailable Commands:\n  migrate  Run them\n  serve  Listen`, main(""));
+  const { tries } = await plans(
+    ended({ exitCode: 0, log: "Available Commands:\n  migrate  Run them\n  serve  Listen" }),
+    main(""),
+  );
   expect(tries.map(({ command }) => command)).toEqual(["exec .idemproof/server serve"]);
 });
 
@@ -63,12 +68,13 @@ test("Go compiles a copy that opens the database of the run, and listens on its 
 test("the keys of Viper's config are variables, if it reads them", async () => {
   const config = { "config/local.yml": "postgres:\n  host: localhost\n  db: shop\n" };
   const code = 'v.SetEnvPrefix("shop")\nv.SetEnvKeyReplacer(strings.NewReplacer(".", "_"))\nv.GetString("postgres.db")';
-  const { first } = await plans("", { ...main(`${code}\nv.AutomaticEnv()`), ...config });
+  const { first } = await plans(ended(), { ...main(`${code}\nv.AutomaticEnv()`), ...config });
   expect(first["env"]).toMatchObject({
     SHOP_POSTGRES_HOST: "${postgres.host}",
     SHOP_POSTGRES_DB: "${postgres.database}",
   });
-  const fixed = await plans("the service tried to connect to localhost:5432", { ...main(code), ...config });
+  const blocks = [{ kind: "address", subject: "localhost:5432", places: [], text: "" }];
+  const fixed = await plans(ended({ blocks }), { ...main(code), ...config });
   expect(fixed.first["env"]).not.toHaveProperty("SHOP_POSTGRES_HOST");
   expect(fixed.tries[0]?.["command"]).toBe(". ${files}/copy.sh && exec .idemproof/server");
 });
@@ -79,7 +85,7 @@ test("a service that creates its tables gets the project's sample data, and Redi
     "db/seed.sql": "insert into wallets values (1);",
     ".env.example": "REDIS_URL=localhost:6379",
   };
-  const { first } = await plans("", files);
+  const { first } = await plans(ended(), files);
   expect(first["seed"]).toMatch(/^psql .* < db\/seed.sql$/);
   expect(first["env"]).toMatchObject({ REDIS_URL: "${redis.host}:${redis.port}" });
 });
@@ -88,29 +94,36 @@ test("the command of the README is the next plan, or the first for a program of 
   const app = 'app = Flask(__name__)\nif __name__ == "__main__":\n    make_tables()\n    app.run()\n';
   const readme =
     "    python drop_all.py\n    python report.py\n    .venv/bin/python app.py --debug  # makes the tables";
-  const flask = await plans(NOT_SEEN, { "requirements.txt": "flask", "app.py": app, "README.md": readme });
+  const flask = await plans(new UnseenDatabase(true), {
+    "requirements.txt": "flask",
+    "app.py": app,
+    "README.md": readme,
+  });
   expect(flask.tries.map(({ command }) => command)).toEqual([
     "exec .venv/bin/python3 app.py --debug",
     "exec .venv/bin/python3 app.py",
   ]);
-  const packaged = await plans("", { "requirements.txt": "notes==1.0", "README.md": "Run `notes -c notes.cfg run`." });
+  const packaged = await plans(ended(), {
+    "requirements.txt": "notes==1.0",
+    "README.md": "Run `notes -c notes.cfg run`.",
+  });
   expect(packaged.first["command"]).toBe("exec .venv/bin/notes -c notes.cfg run");
 });
 
 test("the form of an address that the likely fix names is tried, with each driver", async () => {
   const files = { "requirements.txt": "fastapi\npsycopg2", "main.py": 'app = FastAPI()\nos.getenv("DATABASE_URL")' };
-  const text = `replica 0 ended:${fixLine(likelyFix("Can't load plugin: sqlalchemy.dialects:postgres"))}`;
-  const { tries } = await plans(text, files);
+  const failure = ended({ fix: likelyFix("Can't load plugin: sqlalchemy.dialects:postgres") ?? undefined });
+  const { tries } = await plans(failure, files);
   expect(tries.map((start) => String(mapIn(start, ["env"])["DATABASE_URL"]).split(":")[0])).toEqual([
     "postgresql+psycopg",
     "postgresql+psycopg2",
     "postgresql+pg8000",
   ]);
-  expect((await plans(text, files, { start: {} })).tries).toEqual([]);
+  expect((await plans(failure, files, { start: {} })).tries).toEqual([]);
 });
 
 test("without a list of packages, the environment shows the driver of SQLAlchemy", async () => {
-  const { first } = await plans("", {
+  const { first } = await plans(ended(), {
     "main.py": 'app = FastAPI()\ncreate_engine(os.getenv("DATABASE_URL"))',
     ".venv/lib/python3.11/site-packages/sqlalchemy/__init__.py": "",
     ".venv/lib/python3.11/site-packages/psycopg2/__init__.py": "",
@@ -120,7 +133,7 @@ test("without a list of packages, the environment shows the driver of SQLAlchemy
 
 test("the command of the Dockerfile is the first plan, and one of Cobra the next", async () => {
   const files = main('cobra.Command{Use: "serve"}');
-  const { first } = await plans("", { ...files, Dockerfile: 'ENTRYPOINT ["/app/shop"]\nCMD ["serve"]' });
+  const { first } = await plans(ended(), { ...files, Dockerfile: 'ENTRYPOINT ["/app/shop"]\nCMD ["serve"]' });
   expect(first["command"]).toBe("exec .idemproof/server serve");
   const without = await plans(ENDED, files);
   expect([without.first, ...without.tries].map(({ command }) => command)).toEqual([
@@ -130,7 +143,7 @@ test("the command of the Dockerfile is the first plan, and one of Cobra the next
 });
 
 test("files of SQL without numbers come after those that create their tables", async () => {
-  const { first } = await plans("", {
+  const { first } = await plans(ended(), {
     ...main(""),
     "db/a_index.sql": "ALTER TABLE entries ADD INDEX (wallet);",
     "db/entries.sql": "CREATE TABLE entries (wallet int REFERENCES wallets (id));",
@@ -142,14 +155,16 @@ test("files of SQL without numbers come after those that create their tables", a
 test("a limiter of the project gets a higher limit in a copy, unless that lacks a file", async () => {
   const code = "const MAX_REQUESTS = 100, WINDOW = 60;\nfunction rateLimit() { res.status(429) }\n";
   const files = { "package.json": '{ "dependencies": { "express": "5" } }', "server.js": code };
-  const { first, tries, project } = await plans("replica 0 ended:\nCannot find module '../shared'", files);
+  const { first, tries, project } = await plans(ended({ log: "Cannot find module '../shared'" }), files);
   expect(first["command"]).toBe(". ${files}/copy.sh && exec node server.js");
   const script = String(mapIn(first, ["files"])["server.js.sed"]);
   const edited = execFileSync("sed", ["-E", script, "server.js"], { cwd: project.files.directory });
   expect(String(edited)).toBe(code.replace("100", "1000000"));
   expect(tries[0]?.["command"]).toBe("exec node server.js");
   expect(tries[0]).not.toHaveProperty("files");
-  expect((await plans("", { ...files, "server.js": "const MAX_REQUESTS = 100;" })).first).not.toHaveProperty("files");
+  expect((await plans(ended(), { ...files, "server.js": "const MAX_REQUESTS = 100;" })).first).not.toHaveProperty(
+    "files",
+  );
 });
 
 const programs = (bodies: Readonly<Record<string, string>>) => ({
@@ -159,13 +174,13 @@ const programs = (bodies: Readonly<Record<string, string>>) => ({
 
 test("of several main packages, the one that listens or that the Makefile runs is the service", async () => {
   const { first } = await plans(
-    "",
+    ended(),
     programs({ admin: "tool.Run()", goose: "goose.Run()", rest: "http.ListenAndServe()" }),
   );
   expect(first["install"]).toContain("-o .idemproof/server ./cmd/rest");
   expect(first["migrate"]).toBe(".idemproof/migrate up");
   const Makefile = "report:\n\tgo run ./cmd/admin\nlocal:\n\tgo run ./cmd/rest/main.go\n";
-  const made = await plans("", { ...programs({ admin: "tool.Run()", rest: "rest.Run()" }), Makefile });
+  const made = await plans(ended(), { ...programs({ admin: "tool.Run()", rest: "rest.Run()" }), Makefile });
   expect(made.first["install"]).toContain("-o .idemproof/server ./cmd/rest");
 });
 
@@ -173,18 +188,19 @@ test("the next main package is tried after a tool, but not after a crash", async
   const files = programs({ admin: "tool.Run()", mock: "mock.Run()", rest: "rest.Run()" });
   const { tries } = await plans(ENDED, files);
   expect(tries.map(({ install }) => install)).toEqual(["go build -o .idemproof/server ./cmd/rest"]);
-  expect((await plans("replica 0 ended with exit code 2", files)).tries).toEqual([]);
+  expect((await plans(ended({ exitCode: 2 }), files)).tries).toEqual([]);
 });
 
 test("a try without a variable that gets further is the failure that init reports", async () => {
-  const { given, service } = await plans("", { ...main('os.Getenv("LOG_FORMAT")'), ".env.example": "LOG_FORMAT=json" });
+  const { given, service } = await plans(ended(), {
+    ...main('os.Getenv("LOG_FORMAT")'),
+    ".env.example": "LOG_FORMAT=json",
+  });
   const output = await Output.at(join(given.directory, "target.yaml"), null, []);
   const attempt = async ({ place, notes = [] }: Given) => {
     if (!("LOG_FORMAT" in mapIn(place, ["start", "env"])))
       throw new Failure("not-ready", ["POST /pay: it got 503", ...notes].join("\n  "));
-    throw new Failure("not-ready", "replica 0 ended:\nLOG_FORMAT must be text", {
-      service: { at: "start", replica: 0, isLate: false },
-    });
+    throw ended({ log: "LOG_FORMAT must be text" });
   };
   await expect(withObservation(given, service, output, attempt, () => [])).rejects.toThrow("it got 503");
 });

@@ -9,31 +9,27 @@ import { withStoresInCopy } from "../project/settings/edited-copy.ts";
 import { withoutRaisedLimit } from "../project/settings/own-limiter.ts";
 import { withStoresInBuild } from "../project/stacks/go-overlay.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { NOT_SEEN } from "../start/database-check.ts";
+import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/project.ts";
 import { isProposed, noted, otherCommands } from "./guesses.ts";
-import { type Change, causesOf, changed, type Lead } from "./lead.ts";
+import { type Change, causesOf, changed, type Lead, mayLackTable, outputOf } from "./lead.ts";
 import { namedFixLeads } from "./named-fix.ts";
 
 /** The service wants a store, a database, or a login that is not that of the run, or its address in another form. */
 const OTHER_STORE = new RegExp(
   [
-    /(?:tried to connect|blocked a connection) to \S*(?::|\.PGSQL\.)(?:543\d|330[6-9]|63(?:79|80)|5672)\b/,
     /(?:database|role) \\?"[^"\n]+" does not exist|Unknown database|Access denied for user/,
     /lookup [\w-]+(?: on |: )|(?:ENOTFOUND|EAI_AGAIN) [\w-]+\b(?!\.)|could not translate host name/,
     /too many colons in address|invalid DSN|default addr for network|SSL is not enabled on the server/,
-    /a database file from before this run|\. It wrote to \.\//,
   ]
     .map(({ source }) => source)
     .join("|"),
 );
+const STORE_PORT = /(?::|\.PGSQL\.)(?:543\d|330[6-9]|63(?:79|80)|5672)$/;
 const NO_CONFIG =
   /(load|read|open)\w* .*\.env\b|(\.env|config|settings).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
 const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
-const HAS_ENDED = /^replica \d+ ended with exit code 0\b/;
-const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|no such table|^.*\bgot 500\b/;
 const USAGE = /^\s*(usage|(available )?commands):/im;
-const IS_TOOL = new RegExp(`${HAS_ENDED.source}|${USAGE.source}`, "im");
 /** Each is a start of the service. */
 const SWITCHES_MAX = 3;
 const COMMANDS_MAX = 2;
@@ -42,28 +38,29 @@ const COMMANDS_MAX = 2;
 export function evidentLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   if (!mayChange(failure, given)) return [];
   const leads = [
-    lead("stores", OTHER_STORE, () => [...inCopy(given, service), ...inBuild(given, service)]),
-    lead("config", NO_CONFIG, () => inCopy(given, service)),
-    lead("copy", NO_FILE, () => inProject(given)),
-    lead("usage", USAGE, () => withSubcommands(failure.message, given, service)),
-    lead("switch", HAS_ENDED, () => withoutSwitches(given, service)),
+    lead("stores", wantsOtherStore, () => [...inCopy(given, service), ...inBuild(given, service)]),
+    lead("config", says(NO_CONFIG), () => inCopy(given, service)),
+    lead("copy", says(NO_FILE), () => inProject(given)),
+    lead("usage", says(USAGE), () => withSubcommands(outputOf(failure), given, service)),
+    lead("switch", hasFinished, () => withoutSwitches(given, service)),
   ];
   return [...namedFixLeads(failure, given, service), ...leads.flatMap((one) => one(failure))];
 }
 
 /** The project's other commands come last. One stays only if the service then responds, and finds its tables. */
 export function lastLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
-  if (!mayChange(failure, given) || !isStopped(failure) || OTHER_STORE.test(failure.message)) return [];
+  if (!mayChange(failure, given) || !isStopped(failure) || wantsOtherStore(failure)) return [];
   const why = `\`${service.project.stack?.command}\` gave no working service`;
   // The files of an old build must not be tested.
-  const changes = otherCommands(given, service, why).filter(({ title }) => !/\b(dist|build|out|lib)\//.test(title));
+  const changes = otherCommands(given, service, why).filter(({ command }) => !/\b(dist|build|out|lib)\//.test(command));
   const isUnsolved = (next: Failure) =>
-    !OTHER_STORE.test(next.message) &&
-    !causesOf(next).some((one) => one instanceof OtherPort || takenPortIn(one.message) !== undefined) &&
-    (isStopped(next) || causesOf(next).some(({ service }) => service?.at === "start"));
+    !wantsOtherStore(next) &&
+    !causesOf(next).some((one) => one instanceof OtherPort) &&
+    takenPortIn(outputOf(next)) === undefined &&
+    (isStopped(next) || next.service?.at === "start");
   return [
     ...(changes.length === 0 ? [] : [{ subject: "command", changes: changes.slice(0, COMMANDS_MAX), isUnsolved }]),
-    ...lead("program", IS_TOOL, () => otherPrograms(given, service))(failure),
+    ...lead("program", isTool, () => otherPrograms(given, service))(failure),
   ];
 }
 
@@ -89,8 +86,24 @@ function otherPrograms(given: Given, { steps, project }: Service): readonly Chan
 
 /** A replica that is late would take as long again. */
 function isStopped(failure: Failure): boolean {
-  const hasEnded = /^replica \d+ ended/.test(failure.message);
-  return hasEnded || failure.message.startsWith(NOT_SEEN) || NO_TABLE.test(failure.message);
+  return failure.service?.isLate === false || unseenDatabaseOf(failure)?.isRunning || mayLackTable(failure);
+}
+
+function wantsOtherStore(failure: Failure): boolean {
+  const isBlocked = failure.blocks.some(({ kind, subject }) => kind === "file" || STORE_PORT.test(subject));
+  return isBlocked || unseenDatabaseOf(failure)?.file !== undefined || OTHER_STORE.test(outputOf(failure));
+}
+
+function hasFinished({ service, exitCode }: Failure): boolean {
+  return service?.at === "start" && exitCode === 0;
+}
+
+function isTool(failure: Failure): boolean {
+  return hasFinished(failure) || USAGE.test(outputOf(failure));
+}
+
+function says(pattern: RegExp): (failure: Failure) => boolean {
+  return (failure) => pattern.test(outputOf(failure));
 }
 
 /** The user's own file stays as it is. */
@@ -99,10 +112,10 @@ function mayChange({ step }: Failure, { place, own }: Given): boolean {
   return !isOwn && step !== "install";
 }
 
-function lead(subject: string, sign: RegExp, changesOf: () => readonly Change[]) {
+function lead(subject: string, fits: (failure: Failure) => boolean, changesOf: () => readonly Change[]) {
   return (failure: Failure): readonly Lead[] => {
-    const changes = sign.test(failure.message) ? changesOf() : [];
-    const isUnsolved = ({ message, step }: Failure) => sign.test(message) || step === "install";
+    const changes = fits(failure) ? changesOf() : [];
+    const isUnsolved = (next: Failure) => fits(next) || next.step === "install";
     return changes.length === 0 ? [] : [{ subject, changes, isUnsolved }];
   };
 }

@@ -18,10 +18,10 @@ async function shop() {
 }
 
 /** The `start.env` of each try. */
-async function tried(message: string, env: object, sent: object = {}, headers = {}) {
+async function tried(facts: Partial<Failure>, env: object, sent: object = {}, headers = {}) {
   const given = { name: "shop", place: { start: { env } }, caller: { headers: sent } };
   const recorded = [{ method: "POST", path: "/orders", headers, body: "" }];
-  const leads = secretLeads(new Failure("not-ready", message), given, await shop(), recorded);
+  const leads = secretLeads(new Failure("not-ready", "", facts), given, await shop(), recorded);
   return leads.flatMap(({ changes }) => changes.map((one) => mapIn(one.given.place, ["start", "env"])));
 }
 
@@ -29,8 +29,8 @@ test.each([
   "- JWT_SECRET: String must contain at least 64 character(s)",
   "jwt_secret\n  String should have at least 64 characters",
 ])("the log %j gets a longer test secret, and the user's secret stays", async (log) => {
-  expect(await tried(log, { JWT_SECRET: TEST_SECRET })).toEqual([{ JWT_SECRET: expect.stringMatching(/^.{64}$/) }]);
-  expect(await tried(log, { JWT_SECRET: "mine" })).toEqual([]);
+  expect(await tried({ log }, { JWT_SECRET: TEST_SECRET })).toEqual([{ JWT_SECRET: expect.stringMatching(/^.{64}$/) }]);
+  expect(await tried({ log }, { JWT_SECRET: "mine" })).toEqual([]);
 });
 
 test("a longer test secret signs the token of the caller", async () => {
@@ -42,16 +42,16 @@ test("a longer test secret signs the token of the caller", async () => {
 });
 
 test("the variable with the name of a credential header gets what the caller sends, and never a recorded key", async () => {
-  const message = "it got 503 Service API key is not configured, expected a 2xx";
+  const facts = { refusal: { status: 503, shown: "503 Service API key is not configured" } };
   const headers = { "X-Service-Api-Key": "k1" };
-  expect(await tried(message, {}, headers)).toEqual([{ SERVICE_API_KEY: "k1" }]);
-  expect(await tried(message, {}, {}, headers)).toEqual([{ SERVICE_API_KEY: TEST_SECRET }]);
-  expect(await tried(message, { SERVICE_API_KEY: "mine" }, headers)).toEqual([]);
-  expect(await tried(message, {}, { "x-other-api-key": "k1" })).toEqual([]);
+  expect(await tried(facts, {}, headers)).toEqual([{ SERVICE_API_KEY: "k1" }]);
+  expect(await tried(facts, {}, {}, headers)).toEqual([{ SERVICE_API_KEY: TEST_SECRET }]);
+  expect(await tried(facts, { SERVICE_API_KEY: "mine" }, headers)).toEqual([]);
+  expect(await tried(facts, {}, { "x-other-api-key": "k1" })).toEqual([]);
 });
 
 test("a variable that only ends like the header gets only the test secret, and only after a 401", async () => {
-  const got = (status: number, value: string) => tried(`it got ${status}, expected a 2xx`, {}, { "x-api-key": value });
+  const got = (status: number, value: string) => tried({ refusal: { status, shown: "" } }, {}, { "x-api-key": value });
   expect(await got(401, TEST_SECRET)).toEqual([{ SHOP_API_KEY: TEST_SECRET }]);
   expect([await got(500, TEST_SECRET), await got(401, "k1")]).toEqual([[], []]);
 });

@@ -1,5 +1,5 @@
 /** What a failure suggests about the service's own secrets: one is too short, or the key of its callers is not set. */
-import type { Failure } from "../../core/fail.ts";
+import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
 import { TEST_SECRET } from "../../detect/test-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -7,7 +7,7 @@ import type { Project } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";
 import { callersOf, type Given } from "../proposal/proposal.ts";
 import { comparedVariables, longerSecrets } from "./asked-for.ts";
-import { type Change, causesOf, changed, type Lead } from "./lead.ts";
+import { type Change, changed, type Lead, outputOf } from "./lead.ts";
 
 export function secretLeads(failure: Failure, given: Given, project: Project, recorded: readonly Sample[]): Lead[] {
   const start = mapIn(given.place, ["start"]);
@@ -17,19 +17,19 @@ export function secretLeads(failure: Failure, given: Given, project: Project, re
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
     return changed(given, title, { ...start, env: { ...env, ...more } }, why);
   };
-  const [, { message } = failure] = causesOf(failure);
-  const longer = longerSecrets(message, env).filter(({ name }) => !(name in mapIn(given.own, ["start", "env"])));
+  const longer = longerSecrets(outputOf(failure), env).filter(
+    ({ name }) => !(name in mapIn(given.own, ["start", "env"])),
+  );
   if (longer.length > 0) {
     const subject = `a longer ${longer.map(({ name }) => name).join(", ")}`;
     return [{ subject, changes: [change(subject, longer, "as long as the service demands")] }];
   }
-  const [refusal, status = ""] = /\bgot (40[13]|5\d\d)\b.*?, expected a 2xx/.exec(message) ?? [];
-  if (refusal === undefined) return [];
-  const changes = comparedVariables(sentHeaders(given, recorded), status.startsWith("4"), project)
+  if (!isUnauthorized(failure) && !gotServerError(failure)) return [];
+  const changes = comparedVariables(sentHeaders(given, recorded), isUnauthorized(failure), project)
     .filter(({ name }) => !(name in env))
-    .map((one) => change(`the caller's key in ${one.name}`, [one], "the key that the caller sends"));
-  const isUnsolved = (next: Failure) => causesOf(next).some((one) => one.message.includes(refusal));
-  return changes.length === 0 ? [] : [{ subject: "the caller's key", changes, isUnsolved }];
+    .map((one) => change(`the user's key in ${one.name}`, [one], "the key that the user sends"));
+  const isUnsolved = (next: Failure) => next.refusal?.shown === failure.refusal?.shown;
+  return changes.length === 0 ? [] : [{ subject: "the user's key", changes, isUnsolved }];
 }
 
 /** A replay sends the test secret instead of a recorded credential. */

@@ -46,7 +46,7 @@ export async function checkAddresses(given: Given, setting: Setting): Promise<vo
   const why = gap ?? "the sandbox does not cover other databases on a server that you gave to init";
   const found = risksInWords(why, exposed);
   if (await dialog.insists(found, "Have you checked that it does not?")) return;
-  throw new Failure("usage", [`nothing was started: ${found}`, ...WAYS_ON].join("\n  "));
+  throw new Failure("usage", [`nothing was started: ${found}`, ...WAYS_ON].join("\n  "), { ways: WAYS_ON });
 }
 
 /** Null: the sandbox covers all code of the project that may use a database. */

@@ -21,6 +21,7 @@ import type { InitOptions } from "../options.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { readyRequest } from "../proposal/ready.ts";
+import { causesOf } from "../recovery/lead.ts";
 import { allowedIn, blockNotes, namedMocks } from "./sandbox.ts";
 
 export type DatabaseCheck = NonNullable<EnvironmentOptions["beforeData"]>;
@@ -36,9 +37,9 @@ interface Setting {
   readonly hasSqlDriver: boolean;
 }
 
-export const NOT_SEEN =
-  "init sent no request and ran no seed, because the service was not seen to use a database of the run";
+const NOT_SEEN = "init sent no request and ran no seed, because the service was not seen to use a database of the run";
 
+const NOT_PREPARED = "init did not run start.prepare, because the migration was not seen to use a database of the run";
 /** Between the looks. A service may respond before its pool has connected. */
 const WAITS_MS = [0, 250, 500, 1_000];
 const FROM_A_VARIABLE =
@@ -47,6 +48,25 @@ const OR_MIGRATE =
   "If it needs tables, name the command that creates them in start.migrate or with --migrate '<command>'. If it creates them when another command starts it, add --start '<command>'.";
 const OR_SKIP =
   "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
+
+export class UnseenDatabase extends Failure {
+  /** False: only the migration has run. */
+  readonly isRunning: boolean;
+  /** The SQLite file that was written instead. */
+  readonly file: string | undefined;
+
+  constructor(isRunning: boolean, file?: string, ways: readonly string[] = []) {
+    const found = isRunning ? NOT_SEEN : NOT_PREPARED;
+    const seen = file === undefined ? found : `${found}. It wrote to ./${file}`;
+    super("not-ready", [seen, ...ways].join("\n  "), { ways });
+    this.isRunning = isRunning;
+    this.file = file;
+  }
+}
+
+export function unseenDatabaseOf(failure: Failure): UnseenDatabase | undefined {
+  return causesOf(failure).find((one) => one instanceof UnseenDatabase);
+}
 
 /** For all starts of one `init`. It passes at once after it has passed once. */
 export function databaseCheck(given: Given, setting: Setting): DatabaseCheck {
@@ -77,19 +97,14 @@ export function databaseCheck(given: Given, setting: Setting): DatabaseCheck {
     // A project may have drivers for several stores and use only Redis. The sandbox blocks any other database.
     hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
     if (hasPassed) return;
-    const found = isRunning
-      ? NOT_SEEN
-      : "init did not run start.prepare, because the migration was not seen to use a database of the run";
     const [file] = await sqliteFilesIn(started.directory ?? directory, performance.timeOrigin);
-    const seen = file === undefined ? found : `${found}. It wrote to ./${file}`;
     // The failure gets the blocks, which say more.
-    if (blockNotes(given).length > 0) throw new Failure("not-ready", seen);
-    hasPassed = await dialog.insists(seen, "Does it have no database, or use that of the run from its first request?");
-    if (!hasPassed)
-      throw new Failure(
-        "not-ready",
-        [seen, FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP].join("\n  "),
-      );
+    if (blockNotes(given).length > 0) throw new UnseenDatabase(isRunning, file);
+    const ways = [FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP];
+    const failure = new UnseenDatabase(isRunning, file, ways);
+    const question = "Does it have no database, or use that of the run from its first request?";
+    hasPassed = await dialog.insists(failure.headline, question);
+    if (!hasPassed) throw failure;
   };
 }
 

@@ -36,11 +36,11 @@ export function checkOrigin(name: string, origin: string, line: string, { allowH
 /** `origin`: that of a curl command. Beside a project, whatever listens there may be another program. */
 export function withOtherProgram(error: unknown, origin: string): unknown {
   const isLocal = isLoopback(new URL(origin).hostname.replaceAll(/[[\]]/g, ""));
-  if (error instanceof Failure && isLocal && error.message.includes("ECONNREFUSED")) {
+  if (error instanceof Failure && isLocal && error.code === "target-lost") {
     const way = "init found no project that it can start in this folder. Start the service, or add --start '<command>'";
     return projectsIn(".").length > 0 ? error : new Failure(error.code, `${error.message}\n  ${way}`, { cause: error });
   }
-  if (!(error instanceof Failure) || !/\bgot [345]\d\d\b/.test(error.message)) return error;
+  if (!(error instanceof Failure) || (error.refusal?.status ?? 0) < 300) return error;
   if (!isLocal || projectsIn(".").length === 0) return error;
   const advice = [
     `init did not start this project, because a program listens at ${origin} already. That may be another program.`,

@@ -1,5 +1,5 @@
 /** The sandbox of each start that `init` makes: its line in the file, and what it has blocked. */
-import { Failure } from "../../core/fail.ts";
+import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { sandboxNotes, withBlocks } from "../../environment/sandbox/blocks.ts";
 import { isLoopback } from "../../environment/sandbox/policy.ts";
@@ -15,8 +15,6 @@ import type { Given } from "../proposal/proposal.ts";
 const MOCK_URL = /\b(?:https?|wss?|smtps?|grpc):\/\/(?:[^\s/@]*@)?([\w.-]+:\d+|\[::1\]:\d+)/g;
 const WITH_INIT =
   "  init writes that line for --allow <address>. If you allow the service's only database, also add --skip-database-check";
-/** A guess at why the service failed, at the end of a first line. */
-const GUESS = /(got 5\d\d\b.*, expected a 2xx): .*/;
 
 /** The value of `start.sandbox`. `own`: that of a partial file. */
 export function sandboxOf(options: InitOptions, own: unknown): unknown {
@@ -58,19 +56,23 @@ export function blockNotes(given: Given): readonly string[] {
   return target === null ? [] : sandboxNotes(target);
 }
 
-/** The message of a failure with the blocks of the service, and without a guess at another cause. */
-export async function withInitBlocks({ code, message }: Failure, given: Given): Promise<string> {
+/** With the blocks of the service, and without a guess at another cause. */
+export async function withInitBlocks(cause: Failure, given: Given): Promise<Failure> {
   const target = startedTarget(given);
-  if (target === null) return message;
-  const whole = (await withBlocks(new Failure(code, message, { service: { at: "request" } }), target)) as Failure;
-  if (sandboxNotes(target).length === 0) return whole.message;
-  return [whole.message.replace(GUESS, "$1"), ...overrideHint(whole.message, given), WITH_INIT].join("\n");
+  if (target === null) return cause;
+  const ofService = new Failure(cause.code, cause.message, { cause, service: { at: "request" } });
+  const whole = (await withBlocks(ofService, target)) as Failure;
+  if (sandboxNotes(target).length === 0) return whole;
+  const { message } = gotServerError(whole) ? withGuess(whole) : whole;
+  const hints = overrideHint(whole);
+  const ways = [...whole.ways, ...hints];
+  return new Failure(cause.code, [message, ...hints, WITH_INIT].join("\n"), { cause: whole, ways });
 }
 
-/** A variable of the run has not replaced the line of an env file, so the service lets that file win. */
-function overrideHint(message: string, { reasons = {} }: Given): readonly string[] {
-  const [, file] = /That (?:address|path) is in ([\w./-]*\.env[\w.-]*):\d/.exec(message) ?? [];
-  if (file === undefined || !Object.values(reasons).some((why) => why.endsWith(` ${file}`))) return [];
+/** A service may let its env file win over a variable of the run. */
+function overrideHint({ blocks }: Failure): readonly string[] {
+  const [file] = blocks.flatMap(({ places }) => /^[\w./-]*\.env[\w.-]*/.exec(places[0] ?? "") ?? []);
+  if (file === undefined) return [];
   return [
     `  If start.env has that variable already, the service lets ${file} override it: load the file without overriding, or move it away`,
   ];

@@ -1,5 +1,6 @@
 /** Learns operations, their chains, and the login from recorded requests, at a service whose data is thrown away. */
 
+import type { Refusal } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { Moved } from "../../detect/curl/credentials.ts";
@@ -43,7 +44,7 @@ export interface Learned {
   readonly candidates: readonly Candidate[];
   readonly caller: RecordedCaller | null;
   readonly second: Awaited<ReturnType<typeof secondUserOf>>;
-  readonly unfinished: readonly (Candidate & { readonly reason: string })[];
+  readonly unfinished: readonly (Candidate & { readonly reason: string; readonly refusal: Refusal | undefined })[];
   /** The lines of the writes that need no key. */
   readonly needless: readonly string[];
   readonly variables: readonly Moved[];
@@ -120,7 +121,7 @@ export async function learnTraffic(
       candidate = await renewed(false);
     }
     if (candidate === null) {
-      whyDropped.set(one, "it works only once, and the other operations need it in the caller's `setup`");
+      whyDropped.set(one, "it works only once, and the other operations need it in the user's `setup`");
       continue;
     }
     const isLimited = wishes.hasLimits || chains.get(one)?.isPrepared;
@@ -150,6 +151,7 @@ export async function learnTraffic(
       (one) => ({
         ...writtenOf(one),
         reason: whyDropped.get(one) ?? reasonOf(one),
+        refusal: "reason" in one ? one.refusal : undefined,
       }),
     ),
     needless: needless.map(({ recorded }) => lineOf(recorded.request)),

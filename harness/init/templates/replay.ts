@@ -3,6 +3,7 @@
  * ways, and again after the others, because a collection may list a login last.
  */
 
+import type { Refusal } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import { ranked } from "../../detect/sample.ts";
 import { withScriptAdvice } from "../../journeys/files/script-variables.ts";
@@ -22,6 +23,8 @@ import { switchesIn } from "./switches.ts";
 
 export interface Refused extends Linked {
   readonly reason: string;
+  /** The response that did not let the user in. */
+  readonly refusal?: Refusal;
   /** `data`: rows that `init` can seed may help. `isolation`: it works, but spoils other requests. */
   readonly lacks: "credentials" | "value" | "data" | "isolation";
 }
@@ -157,15 +160,21 @@ export class Replay implements Known {
     this.refused.delete(recorded);
   }
 
-  #reasonOf({ request, open, recorded }: Linking, reply: Reply | null): Pick<Refused, "reason" | "lacks"> {
+  #reasonOf({ request, open, recorded }: Linking, reply: Reply | null): Pick<Refused, "reason" | "lacks" | "refusal"> {
     // A validator may repeat what it was sent.
     const body = this.secrets
       .movedIn(request)
       .reduce((text, { value }) => text.replaceAll(value, "[redacted]"), withoutEnvironment(reply?.body ?? ""));
-    const got = `it got ${shownResponse(reply?.status ?? 0, body)}`;
+    const shown = shownResponse(reply?.status ?? 0, body);
+    const got = `it got ${shown}`;
     if (reply?.status === 200 && /^\s*</.test(body))
       return { reason: `${got}, a page that refuses the form: check that its user and its data exist`, lacks: "data" };
-    if (reply !== null && refusesCaller(reply)) return { reason: `${got}, expected a 2xx`, lacks: "credentials" };
+    if (reply !== null && refusesCaller(reply))
+      return {
+        reason: `${got}, expected a 2xx`,
+        lacks: "credentials",
+        refusal: { status: reply.status, shown, of: "first" },
+      };
     if (open.length === 0) return { reason: withScriptAdvice(got, recorded.computed), lacks: "data" };
     return { reason: `no response and no environment gives a value for {{${open[0]}}}`, lacks: "value" };
   }

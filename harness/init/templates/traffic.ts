@@ -17,7 +17,6 @@ import { CallerSessions } from "../../runner/sending/caller-sessions.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
 import type { GivenTraffic } from "../given-traffic.ts";
-import { NONE_WORKED } from "../guessing/second-source.ts";
 import { hasLimits } from "../guessing/seed.ts";
 import { journeysOf } from "../journeys/wanted-journeys.ts";
 import { servedDocument } from "../openapi/download.ts";
@@ -26,6 +25,7 @@ import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import { ANY_REQUEST, draftTarget, journeyTarget } from "../proposal/draft.ts";
+import { leftOutNote, NoneAccepted } from "../proposal/left-out.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { record, recordTests } from "../record.ts";
 import { servedRequests } from "../recorded-host.ts";
@@ -124,7 +124,7 @@ function sourceOf(
   const [first] = unfinished;
   const none =
     first !== undefined
-      ? oneLine(`${NONE_WORKED}. ${first.line}: ${first.reason}`)
+      ? oneLine(`no recorded request worked. ${first.line}: ${first.reason}`)
       : choices.requests.length > 0
         ? "--request: found no such request in the traffic, expected one that was recorded and takes a key"
         : "found no recorded request that could need a key, expected a POST or a PATCH beside the login: record one";
@@ -146,7 +146,7 @@ function sourceOf(
     notes: [
       ...unfinished
         .slice(candidates.length === 0 ? 1 : 0, NAMED_MAX)
-        .map(({ line, reason }) => `left out ${line}: ${reason}`),
+        .map(({ line, reason }) => leftOutNote({ line, why: reason })),
       ...(unfinished.length > NAMED_MAX
         ? [`left out ${unfinished.length - NAMED_MAX} more: the file has them as comments`]
         : []),
@@ -156,6 +156,9 @@ function sourceOf(
         ? []
         : [`these need no key, because they are idempotent or only read: ${needless.join(", ")}`]),
     ],
-    ...(candidates.length === 0 && { problem: none }),
+    ...(candidates.length === 0 && {
+      problem: none,
+      cause: first && new NoneAccepted(none, [], { refusal: first.refusal }),
+    }),
   };
 }

@@ -69,17 +69,16 @@ export async function initDeliveries(
           part: "deliveries",
           sandbox: valueIn(given.place, ["start", "sandbox"]),
         })
-      : { judgement: "there is no service: give --start or --url", requests: 0 };
-    const seen = typeof judgement === "string" ? null : writesSeen(judgement, (name = "") => name);
+      : { judgement: new Failure("usage", "there is no service: give --start or --url"), requests: 0 };
+    const seen = judgement instanceof Failure ? null : writesSeen(judgement, (name = "") => name);
     return { lines, judgement, requests, seen };
   };
   const plain = await tried(payloads);
   // The setup is a guess, so it is tried only if the webhook has no effect without it.
-  const needsSetup = isTried && steps.length > 0 && !plain.seen?.writes.some((line) => line.endsWith("(effect)"));
+  const needsSetup = isTried && steps.length > 0 && !plain.seen?.roles.includes("effect");
   const second = needsSetup ? await tried(prepared) : null;
   const { lines, judgement, seen } = second !== null && (second.seen !== null || plain.seen === null) ? second : plain;
-  const failure =
-    typeof judgement === "string" ? [`FIX: the webhook was not delivered: ${judgement.split("\n")[0]}`] : [];
+  const failure = judgement instanceof Failure ? [`FIX: the webhook was not delivered: ${judgement.headline}`] : [];
   const keyed = withCallKeys(known, judgement);
   const isIdle = seen?.writes.length === 0 && isStarted;
   const findings = (seen?.findings ?? []).map(withoutEnvironment);
@@ -97,10 +96,13 @@ export async function initDeliveries(
     SAME_AS_SAVED,
   ].map(withoutEnvironment);
   await output.save(deliveriesText(keyed.given, lines, notes, output.ownText));
-  if (isTried && failure[0] !== undefined)
+  if (isTried && judgement instanceof Failure)
     throw new Failure(
       "not-ready",
-      withoutEnvironment(`the webhook was not delivered: ${judgement}\n  wrote ${output.path}: correct it there`),
+      withoutEnvironment(
+        `the webhook was not delivered: ${judgement.message}\n  wrote ${output.path}: correct it there`,
+      ),
+      { cause: judgement },
     );
   const operations = payloads.map(() => `POST ${path}`);
   return {
@@ -125,7 +127,9 @@ export async function initFoundWebhooks(given: Given, source: InitSource, sessio
   const [first] = found.leftOut;
   const all = [...found.leftOut, ...leftOut];
   if (found.lines.length === 0) {
-    const failure = new Failure("usage", first ? `${first.line}: ${first.why}` : "found no request that writes");
+    const failure = new Failure("usage", first ? `${first.line}: ${first.why}` : "found no request that writes", {
+      cause: first?.cause,
+    });
     throw await output.failure(failure, known, { candidates: [], notes: source.notes, leftOut: all });
   }
   const findings = found.findings.map(withoutEnvironment);

@@ -22,6 +22,6 @@ function problemOf({ path, sight, pending: { follow: place, final, withinMs } }:
   if (sight.ending === "open")
     return `${found}: check that a worker runs, and \`pending.final.values\` and \`pending.withinMs\``;
   if (sight.ending === "unknown")
-    return `${found}: check \`pending.final.pointer\`, and that the caller may read the job`;
+    return `${found}: check \`pending.final.pointer\`, and that the user may read the job`;
   return `${found}: check \`pending.follow\` and \`pending.path\`. Idemproof ignores the host of a job's URL and polls only the service`;
 }

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { unknownEncodingIn } from "../../burst/content-encoding.ts";
 import { lossInWords } from "../../burst/send-once.ts";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { Failure, gotServerError, messageOf, withGuess } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Effect, GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
 import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
@@ -116,14 +116,15 @@ async function checkOperation(
   for (let tries = 1; look.acknowledged.length === 0; tries += 1) {
     const again = { operation: `${endpoint}-again${tries > 1 ? tries : ""}`, endpoint, caller: callers[0] ?? "" };
     look = await checkPlainRequest(stage, builder, again).catch((error: unknown) => {
-      const isCold = error instanceof Failure && (error.refusal?.status ?? 0) >= 500 && stage.running.ended() === null;
+      const isCold =
+        error instanceof Failure && gotServerError(error) && !error.isOfSetup && stage.running.ended() === null;
       if (!isCold || tries === COLD_TRIES) throw error;
       failures.push(error);
       return look;
     });
   }
   // The file works, so the advice of that failure would mislead.
-  const whatHappened = first.refusal?.words ?? first.message.split("\n")[0];
+  const whatHappened = withGuess(first).headline;
   const next = failures.length === 1 ? "a second request" : `after ${failures.length} failures, the next request`;
   return { ...look, notes: [`${whatHappened}; ${next} got the expected response`] };
 }
@@ -183,7 +184,7 @@ export async function checkPlainRequest(
   await checkSecret(stage, builder, plan);
   const sent = await sendPatiently(stage, builder, plan);
   const { attempt, outcome } = sent;
-  await checkResponse(stage, `a plain ${endpoint} by ${caller}`, sent);
+  await checkResponse(stage, `a plain ${endpoint} by ${caller}`, sent, endpoint);
   checkEncoding(stage, endpoint, outcome);
   const failure = await failureOfJob(stage, attempt, outcome);
   if (failure !== null) {
@@ -252,7 +253,8 @@ async function sendPatiently(
   }
 }
 
-async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<void> {
+/** `endpoint`: only for a plain request. */
+async function checkResponse(stage: Stage, what: string, sent: Sent, endpoint?: string): Promise<void> {
   if (isSuccess(stage, sent)) return;
   const { file } = stage.target;
   const { attempt, place, outcome } = sent;
@@ -262,11 +264,14 @@ async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<vo
       ? responseWords(stage, outcome.status, outcome.body.text)
       : lossInWords(outcome, stage.timeoutMs);
   const words = `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}`;
-  throw new Failure(
-    "not-ready",
-    `${words}; ${await advice(stage, outcome)}${outcome.kind === "responded" && outcome.status < 500 ? compensationHint(stage, attempt.endpoint, false) : ""}${requestLine(attempt)}`,
-    { service: { at: "request" }, refusal: { status: outcome.kind === "responded" ? outcome.status : 0, words } },
-  );
+  const status = outcome.kind === "responded" ? outcome.status : 0;
+  const hint = status > 0 && status < 500 ? compensationHint(stage, attempt.endpoint, false) : "";
+  const guess = `; ${await advice(stage, outcome)}${hint}${requestLine(attempt)}`;
+  throw new Failure("not-ready", `${words}${guess}`, {
+    service: { at: "request" },
+    refusal: { status, shown: got, endpoint },
+    guess,
+  });
 }
 
 async function advice(stage: Stage, outcome: Outcome): Promise<string> {

@@ -73,7 +73,8 @@ function cannotBear({ file }: Target, { title, line, loss }: Suspect, cause: Fai
     `To switch it off, add \`${line}\` to the target file. A run then ${loss}.`,
     `The failure was: ${cause.message}`,
   ];
-  return new Failure("not-ready", lines.join("\n"), { cause });
+  // The requests of the target file are not at fault.
+  return new Failure("not-ready", lines.join("\n"), { cause, refusal: undefined, isOfSetup: false });
 }
 
 function notRepeated({ file }: Target, suspects: readonly Suspect[], cause: Failure): Failure {

@@ -35,6 +35,13 @@ export interface AskOptions {
 /** The request may succeed later. */
 export class TemporaryFailure extends Failure {}
 
+/** Puts a plain sentence before the key of the login or the step that has failed. Any other error stays as it is. */
+export function setupFailure(cause: unknown, sentence: string): unknown {
+  if (!(cause instanceof Failure) || cause.code !== "not-ready") return cause;
+  const Kind = cause instanceof TemporaryFailure ? TemporaryFailure : Failure;
+  return new Kind(cause.code, `${sentence}. ${cause.message}`, { cause, service: cause.service, isOfSetup: true });
+}
+
 /** The request's own headers replace those of `others`. */
 export function requestOf(request: SetupRequest, others: Headers, values: Values): HttpRequest {
   const { method, path, headers, body = "", form } = request;
@@ -77,7 +84,7 @@ export async function ask(
       throw new (isTemporary(outcome) ? TemporaryFailure : Failure)(
         "not-ready",
         `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx${isResponse && outcome.status < 300 ? " without an error" : fix}`,
-        { service: { at: "request" } },
+        { service: { at: "request" }, refusal: { status: isResponse ? outcome.status : 0, shown: got, of: "setup" } },
       );
     }
     if (isResponse && outcome.status === 429) options.onThrottled?.(outcome);

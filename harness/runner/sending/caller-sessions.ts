@@ -13,7 +13,7 @@ import type { Setup } from "../../model/target/setup.ts";
 import type { Target } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import { CallerLogin } from "./caller-login.ts";
-import type { AskOptions } from "./caller-request.ts";
+import { type AskOptions, setupFailure } from "./caller-request.ts";
 import type { Cookies } from "./cookies.ts";
 import type { Follower } from "./follower.ts";
 import { OperationSetups } from "./operation-setups.ts";
@@ -64,10 +64,18 @@ export class CallerSessions {
     // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which store proxies
     // must hold.
     for (const proxy of running?.storeProxies ?? []) proxy.learnBackground();
-    for (const [caller, { login }] of callers) if (login !== undefined) await this.#logIn(caller, login);
+    for (const [caller, { login }] of callers) {
+      if (login === undefined) continue;
+      await this.#logIn(caller, login).catch((error: unknown) => {
+        throw setupFailure(error, "cannot log in");
+      });
+    }
     for (const proxy of running?.storeProxies ?? []) proxy.stopLearning();
     for (const [caller, { setup = {} }] of callers) {
-      this.#values.set(caller, await this.setUp(caller, setup, { place: `callers.${caller}.setup` }));
+      const values = await this.setUp(caller, setup, { place: `callers.${caller}.setup` }).catch((error: unknown) => {
+        throw setupFailure(error, "cannot create the data of a user");
+      });
+      this.#values.set(caller, values);
     }
   }
 

@@ -6,7 +6,7 @@ import type { Owners } from "../../environment/dependencies/owners.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { Setup } from "../../model/target/setup.ts";
 import type { Target } from "../../model/target/target.ts";
-import { TemporaryFailure } from "./caller-request.ts";
+import { setupFailure, TemporaryFailure } from "./caller-request.ts";
 import type { SetupCall } from "./setup-steps.ts";
 
 /** Setups of one call that run at the same time. They must not be a load test of their own. */
@@ -100,7 +100,8 @@ export class OperationSetups {
         return values;
       } catch (error) {
         land?.({ kind: "wait", text: "" });
-        if (!(error instanceof TemporaryFailure) || (tries > urls.length && performance.now() > end)) throw error;
+        if (!(error instanceof TemporaryFailure) || (tries > urls.length && performance.now() > end))
+          throw setupFailure(error, `cannot create the data that ${endpoint} needs`);
       }
       await sleep(BETWEEN_TRIES_MS, undefined, { signal });
     }

@@ -75,5 +75,5 @@ test("a client that verifies the certificate gets the authority if its URL says 
   const other = join(folder, "company.pem");
   await writeFile(other, rootCertificates[0] ?? "");
   await connect({ DATABASE_URL: url, NODE_EXTRA_CA_CERTS: other });
-  expect(await connect({}).catch(({ stderr }) => likelyFix(stderr))).toContain("PGSSLMODE: verify-full");
+  expect(await connect({}).catch(({ stderr }) => likelyFix(stderr)?.text)).toContain("PGSSLMODE: verify-full");
 });
