@@ -40,3 +40,14 @@ export function looksScheduled(path: string, takesBody = false): boolean {
   const words = path.replace(/\?.*/, "").replaceAll("_", "-");
   return !words.includes("{") && (SCHEDULE.test(words) || (!takesBody && BATCH.test(words)));
 }
+
+export function segmentsOf(path: string): readonly string[] {
+  return path.replace(/\?.*/, "").split("/").filter(Boolean);
+}
+
+/** A path may have a prefix that its route does not show, and any value for a `{parameter}`. */
+export function endsWithRoute(path: string, route: string): boolean {
+  const sent = segmentsOf(path).toReversed();
+  const own = segmentsOf(route).toReversed();
+  return own.length <= sent.length && own.every((part, index) => part === sent[index] || part.includes("{"));
+}

@@ -87,6 +87,11 @@ export class Dialog implements Disposable {
     return { ...tables, count: namesIn(sorted.count), ignore: namesIn(sorted.ignore), open: sorted.open };
   }
 
+  /** A person answers the questions. */
+  get isAsking(): boolean {
+    return this.#terminal !== null;
+  }
+
   /** There is a terminal, or `--yes`. */
   get mayAllow(): boolean {
     return this.#isAccepted || this.#terminal !== null;

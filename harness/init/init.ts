@@ -7,18 +7,19 @@ import { Failure } from "../core/fail.ts";
 import { oneLine } from "../detect/client.ts";
 import { looksScheduled } from "../detect/route-words.ts";
 import { ProjectFiles } from "../detect/source/project-files.ts";
-import { keyNamesIn, readyPathsIn, webhookPaths } from "../detect/source/routes.ts";
+import { readyPathsIn } from "../detect/source/routes.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import { mapIn, valueIn } from "../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./arguments.ts";
 import { Dialog } from "./dialog.ts";
+import { keyNamesIn, webhookPaths } from "./guessing/code-hints.ts";
 import { withWebhooksApart } from "./guessing/found-webhooks.ts";
 import { handlersIn } from "./guessing/handlers.ts";
 import { withKeyless } from "./guessing/keyless-candidates.ts";
 import { keyHeadersOf } from "./guessing/own-key.ts";
 import { withReadme } from "./guessing/readme.ts";
 import { withSecondSource } from "./guessing/second-source.ts";
-import { hasLimits } from "./guessing/seed.ts";
+import { isPlainInit, offerJourney } from "./journey-offer.ts";
 import { withJourneys } from "./journeys/journey-start.ts";
 import { wantsJourneys } from "./journeys/wanted-journeys.ts";
 import type { InitSource } from "./operations/choices.ts";
@@ -70,19 +71,21 @@ export function initCommand(): Command {
   });
 }
 
-/** Writes the file, and prints no summary. */
-export async function initFile(words: readonly string[], options: InitOptions): Promise<{ readonly summary: Summary }> {
-  using dialog = new Dialog(true);
-  return await initWith(words, options, dialog);
+interface Outcome {
+  readonly summary: Summary;
+  readonly output: Output;
+  readonly isStarted: boolean;
 }
 
-async function initWith(words: readonly string[], options: InitOptions, dialog: Dialog) {
+async function initWith(words: readonly string[], options: InitOptions, dialog: Dialog): Promise<Outcome> {
   const given = await argumentsOf(words, options);
   const output = await Output.at(options.output, given.partial, given.traffic?.words);
   // Without a terminal and without --yes, a request alone still gives a file that was not tried.
   const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
   const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
+  const chosen = service !== null && isPlainInit(given, options) ? await offerJourney(dialog) : null;
+  if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, dialog);
   const session = { options, output, dialog };
   const isWanted = service !== null && wantsJourneys(given, options);
   const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, session) : null;
@@ -206,7 +209,6 @@ async function initRequests(given: Given, started: Started, { options, output, d
     webhookPaths: hooks,
     isPostgresAssumed,
     isInstalled: !isAsked,
-    hasLimits: hasLimits(files),
     files,
     check,
   };

@@ -2,6 +2,7 @@
 
 import { curlRequest } from "../detect/curl/curl-request.ts";
 import { isCurl } from "../detect/curl/words.ts";
+import { endsWithRoute, segmentsOf } from "../detect/route-words.ts";
 import { ranked, type Sample } from "../detect/sample.ts";
 import { routesIn } from "../detect/source/routes.ts";
 import { isWrite } from "../journeys/routes.ts";
@@ -17,13 +18,12 @@ export function givenWrites({ words, traffic }: Arguments): readonly Sample[] {
 /** Of several services, the one whose code has the routes of most requests comes first. */
 export function byRoutes(projects: readonly Project[], writes: readonly Sample[]): readonly Project[] {
   if (projects.length < 2 || writes.length === 0) return projects;
-  const stepsOf = (path: string) => path.replace(/\?.*/, "").split("/").filter(Boolean);
-  const fits = (route: readonly string[], given: readonly string[]): boolean =>
-    route.length === given.length && route.every((step, index) => step === given[index] || step.startsWith("{"));
+  const fits = (route: string, path: string): boolean =>
+    segmentsOf(route).length === segmentsOf(path).length && endsWithRoute(path, route);
   const counts = new Map(
     projects.map((project) => {
-      const routes = routesIn(project.files).map(({ path }) => stepsOf(path));
-      return [project, writes.filter(({ path }) => routes.some((route) => fits(route, stepsOf(path)))).length];
+      const routes = routesIn(project.files).map(({ path }) => path);
+      return [project, writes.filter(({ path }) => routes.some((route) => fits(route, path))).length];
     }),
   );
   // The folder above the others has all their routes.

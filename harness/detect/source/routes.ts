@@ -1,5 +1,5 @@
 /** Finds the POST routes in the code of a service without an OpenAPI document. */
-import { isKeyField, isLikelyKey } from "../key-place.ts";
+
 import { ranked } from "../sample.ts";
 import { groupOf, mountOf, PATH, usualPrefixes } from "./mounts.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
@@ -16,7 +16,6 @@ export interface Route {
 
 type Found = Pick<Route, "source" | "code"> & { readonly mount: string; readonly own: string };
 
-const KEY_NAMES_MAX = 3;
 const QUOTE = "[\"'`]";
 const ROUTES = [
   // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. Clients of other services have a `post` too.
@@ -100,14 +99,6 @@ function withPaths({ mount, own, source, code }: Found, prefixes: readonly strin
   return { path, otherPaths, source, code };
 }
 
-/** The paths that may receive webhooks, those that name the sender first. */
-export function webhookPaths(files: ProjectFiles, sender: string): readonly string[] {
-  const paths = routesIn(files).flatMap(({ path }) =>
-    /hook|event|notif/i.test(path) && !path.includes("{") ? path : [],
-  );
-  return ranked([...new Set(paths)], (path) => -2 * Number(path.includes(sender)) - Number(/hook/i.test(path)));
-}
-
 /** The views that take a POST. */
 function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string): readonly Found[] {
   const [, ofRouter = ""] = /path\(\s*["']([^"']*)["'],\s*include\(router\.urls/.exec(text) ?? [];
@@ -118,19 +109,6 @@ function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string):
     if (source === undefined || !/POST|def (post|create)\b|Create|ModelViewSet|csrf_exempt/.test(code)) return [];
     return { mount, own: whole.startsWith("register") ? `${ofRouter}/${path}/` : path, source, code };
   });
-}
-
-export function readsKeyHeader(files: ProjectFiles): boolean {
-  return files.find(/["'`](x-|HTTP_(X_)?(?=\w+_KEY))?idempoten[a-z]+(-|(?<=HTTP_\w+)_)key["'`]/i) !== undefined;
-}
-
-/** Names in the code that may be those of a key's header or field. */
-export function keyNamesIn({ sources }: ProjectFiles): readonly string[] {
-  const names = sources.flatMap(({ text }) => text.match(/(?<=["'`])[a-z][\w-]{4,40}(?=["'`])/gi) ?? []);
-  const likely = names.filter((name) =>
-    name.includes("-") ? isLikelyKey(name) && /(key|token|id|nonce)$/i.test(name) : isKeyField(name),
-  );
-  return [...new Set(likely)].slice(0, KEY_NAMES_MAX);
 }
 
 /** A path in the code that looks like a health check. */

@@ -2,10 +2,10 @@
 
 import { join, resolve } from "node:path";
 import { checkHosts } from "../../api/target/hosts.ts";
-import { isCredentialHeader, USUAL_PLACE } from "../../detect/key-place.ts";
+import { isCredentialHeader } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { readsKeyHeader, routesIn } from "../../detect/source/routes.ts";
+import { routesIn } from "../../detect/source/routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import { type ApiDocument, mapOf, readDocument } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
@@ -16,12 +16,13 @@ import type { Dialog } from "../dialog.ts";
 import { bodiesOf } from "../openapi/bodies.ts";
 import { servedDocument } from "../openapi/download.ts";
 import { writesOf } from "../openapi/operations.ts";
-import { withStart } from "../operations/trial.ts";
-import { databaseOf, type InitOptions } from "../options.ts";
-import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import type { InitOptions } from "../options.ts";
+import { bareTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { rateLimitOf } from "../recovery/rate-limit.ts";
 import type { DatabaseCheck } from "../start/database-check.ts";
+import { singleStart } from "../start/single-start.ts";
+import { readsKeyHeader } from "./code-hints.ts";
 import { type Documented, documentedRequests } from "./documented-requests.ts";
 import { learnRequests } from "./learn-requests.ts";
 import { keyHeadersOf } from "./own-key.ts";
@@ -48,19 +49,13 @@ export async function discovered(
   files: ProjectFiles,
   options: InitOptions & { readonly headers: Headers },
   dialog: Dialog,
-  beforeData: DatabaseCheck,
+  check: DatabaseCheck,
 ): Promise<Discovered> {
   const isStarted = "start" in given.place;
-  const ready = valueIn(given.place, ["start", "ready"]);
   const { callers: _, ...own } = given.own ?? {};
-  const alone = withStart({ ...given, own }, { replicas: 1, ready: ready ?? "GET /" });
-  const target = draftTarget(alone, ANY_REQUEST, { placement: USUAL_PLACE });
+  const { alone, environment } = singleStart({ ...given, own }, { options, check });
+  const target = bareTarget(alone);
   checkHosts(target.file, options.allowHost ?? []);
-  const environment = {
-    ...(isStarted && { database: databaseOf(options, true) }),
-    takesAnyResponse: ready === undefined,
-    beforeData,
-  };
   const hasCallers = Object.keys(mapOf(given.own?.["callers"])).length > 0 || options.header !== undefined;
   return firstLook(target, environment, async ({ urls }, signal) => {
     const traffic = trafficTo(urls, signal, rateLimitOf(files));

@@ -1,19 +1,17 @@
 /** Gives each webhook route that `init` has found a delivery, or says why it gets none. */
-import { dirname, resolve } from "node:path";
+
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { readsKeyHeader } from "../../detect/source/routes.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "../operations/choices.ts";
-import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "../operations/run.ts";
+import { RUN_REQUESTS, RUN_REQUESTS_SPARE, settingOf, shortRun } from "../operations/run.ts";
 import { writesSeen } from "../operations/writes.ts";
-import { databaseOf, type InitOptions } from "../options.ts";
-import type { Output } from "../output.ts";
+import type { InitOptions } from "../options.ts";
 import { leftOutNote } from "../proposal/left-out.ts";
 import type { Given, LeftOut, Question } from "../proposal/proposal.ts";
 import { deliveriesText } from "../proposal/target-text.ts";
@@ -21,6 +19,7 @@ import { linkNotes, type WebhookGroups, webhookGroups } from "../webhooks/groups
 import { type Operations, webhookObjects } from "../webhooks/objects.ts";
 import { guessedPayload, isWebhookRoute, type Payload } from "../webhooks/payload.ts";
 import { deliveryLines } from "../webhooks/webhook.ts";
+import { readsKeyHeader } from "./code-hints.ts";
 import { handlersIn } from "./handlers.ts";
 import { withSetup } from "./webhook-setup.ts";
 
@@ -44,7 +43,6 @@ export interface FoundWebhooks {
 interface Session {
   readonly options: InitOptions;
   readonly files: ProjectFiles;
-  readonly output: Output;
   /** One of them may make the object that a webhook names. */
   readonly operations?: Operations;
 }
@@ -187,14 +185,11 @@ function withOneId(payloads: readonly Payload[], earlier: Payload["id"] | undefi
   return fits ? payloads.map((one) => ({ ...one, id })) : undefined;
 }
 
-function deliveryRun(given: Given, delivery: readonly string[], { setup = {} }: Payload, { options, output }: Session) {
+function deliveryRun(given: Given, delivery: readonly string[], { setup = {} }: Payload, { options }: Session) {
+  const requestsMax = RUN_REQUESTS * (1 + Object.keys(setup).length) + RUN_REQUESTS_SPARE;
   return shortRun(deliveriesText(given, delivery, []), {
-    database: databaseOf(options, true),
-    directory: dirname(resolve(output.path)),
-    requestsMax: RUN_REQUESTS * (1 + Object.keys(setup).length) + RUN_REQUESTS_SPARE,
-    allowHost: options.allowHost ?? [],
+    ...settingOf(given, options, requestsMax),
     part: "deliveries",
-    sandbox: valueIn(given.place, ["start", "sandbox"]),
   });
 }
 

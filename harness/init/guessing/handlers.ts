@@ -1,4 +1,6 @@
 /** What the code says about one route. A service that ignores a key and one that takes none respond alike. */
+
+import { endsWithRoute } from "../../detect/route-words.ts";
 import type { ProjectFiles, SourceFile } from "../../detect/source/project-files.ts";
 import { type Route, routesIn } from "../../detect/source/routes.ts";
 
@@ -25,7 +27,7 @@ export function handlersIn(files: ProjectFiles): (path: string) => HandlerFacts 
     handlers.reduce((text, one) => (one.source === source ? text.replace(one.code, "") : text), source.text);
   const isShared = files.sources.some((source) => namesKey(source.text) && namesKey(outside(source)));
   return (path) => {
-    const fitting = handlers.filter((one) => fits(path, one.path));
+    const fitting = handlers.filter((one) => one.path !== "/" && endsWithRoute(path, one.path));
     const code = fitting.map((one) => one.code).join("\n");
     const mayBeOwn = fitting.length > 0 ? namesKey(code) : handlers.some((one) => namesKey(one.code));
     return {
@@ -48,10 +50,4 @@ function handlerOf({ source: { text }, code }: Route): string {
 
 function namesKey(code: string): boolean {
   return NAMES_A_KEY.test(code.replaceAll(COMMENT, ""));
-}
-
-function fits(path: string, route: string): boolean {
-  const stepsOf = (text: string) => text.replace(/\?.*/, "").split("/").filter(Boolean).reverse();
-  const [given, own] = [stepsOf(path), stepsOf(route)];
-  return own.length > 0 && own.every((step, at) => step === given[at] || (step.includes("{") && at < given.length));
 }

@@ -2,8 +2,9 @@
 import { isKeyField } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { type Route, readsKeyHeader } from "../../detect/source/routes.ts";
+import type { Route } from "../../detect/source/routes.ts";
 import { bodyIn } from "./body-fields.ts";
+import { readsKeyHeader } from "./code-hints.ts";
 
 const JSON_TYPE = "application/json";
 const FORM = "application/x-www-form-urlencoded";

@@ -7,6 +7,7 @@ import { withValue } from "../../core/payload-text.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { SQLITE } from "../options.ts";
 import { SQL_CLIENTS } from "../project/databases/sql-files.ts";
 import { isInstalled, type SqlKind } from "../project/stacks/stack.ts";
 import { columnsOf } from "./seed-columns.ts";
@@ -26,7 +27,6 @@ interface Field {
   replaced(sample: Sample, value: string): Sample;
 }
 
-const SQLITE = "sqlite://";
 /** Each holds only for the session of the seed. */
 const WITHOUT_FOREIGN_KEYS = {
   postgres: "set session_replication_role = replica",

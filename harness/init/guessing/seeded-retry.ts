@@ -5,7 +5,7 @@ import { valueIn } from "../../target-file/file-value.ts";
 import { type Findings, type Trial, tryAtService, withStart } from "../operations/trial.ts";
 import { saysNoData } from "../proposal/draft.ts";
 import { isOn } from "../proposal/proposal.ts";
-import { type Seed, seedFor } from "./seed.ts";
+import { hasLimits, type Seed, seedFor } from "./seed.ts";
 
 const SEEDED =
   "start.seed creates the rows that the requests name, because the service refused them without these rows";
@@ -31,7 +31,7 @@ export async function tryWithSeed(trial: Trial): Promise<Findings> {
   const outcome = await tryWithRows({
     ...trial,
     async onStarted({ database, on }) {
-      topUp = trial.hasLimits ? await seedFor([], database, on).catch(noSeed) : null;
+      topUp = hasLimits(trial.files) ? await seedFor([], database, on).catch(noSeed) : null;
       if (topUp !== null) throw new Failure("not-ready", "the sample data has too few funds");
     },
   });

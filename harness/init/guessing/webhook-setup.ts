@@ -5,10 +5,11 @@
 import { withValue } from "../../core/payload-text.ts";
 import { leavesIn, nameAt, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { readsKeyHeader, routesIn } from "../../detect/source/routes.ts";
+import { routesIn } from "../../detect/source/routes.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Payload } from "../webhooks/payload.ts";
 import { bodyIn } from "./body-fields.ts";
+import { readsKeyHeader } from "./code-hints.ts";
 import { documentedRequests } from "./documented-requests.ts";
 
 /** `own`: the user's partial target file. The payload itself if the code shows no such thing. */

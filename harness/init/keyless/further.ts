@@ -9,6 +9,7 @@ import {
   type Sample,
   type Written,
 } from "../../detect/sample.ts";
+import { OPERATION } from "../proposal/spots.ts";
 import { type Maker, stepsOf } from "./makers.ts";
 
 /** One way to name a new object. */
@@ -16,8 +17,6 @@ interface Link {
   readonly text: string;
   readonly ownSetup: Written;
 }
-
-const OPERATION = "${operation}";
 
 /** The service shows which sample is right. The request as it was given is the last one. */
 export function linked(candidate: Candidate, makers: readonly Maker[]): Candidate {

@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { oneLine } from "../../detect/client.ts";
 import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
-import { looksScheduled } from "../../detect/route-words.ts";
+import { endsWithRoute, looksScheduled, segmentsOf } from "../../detect/route-words.ts";
 import { ranked } from "../../detect/sample.ts";
 import type { Dialog } from "../dialog.ts";
 import { isAboutAccounts } from "../openapi/accounts.ts";
@@ -26,16 +26,8 @@ export function named(
   writes: readonly Write[],
   key: KeyPlace | null,
 ): Offer {
-  const stepsOf = (text: string): readonly string[] => text.replace(/\?.*/, "").split("/").filter(Boolean).reverse();
-  const given = stepsOf(path);
-  const fitting = writes.filter(
-    (one) =>
-      one.method === method &&
-      stepsOf(one.ownPath).every(
-        (step, index) => step === given[index] || (step.includes("{") && index < given.length),
-      ),
-  );
-  const [write] = ranked(fitting, ({ ownPath }) => ownPath.split("{").length - 10 * stepsOf(ownPath).length);
+  const fitting = writes.filter((one) => one.method === method && endsWithRoute(path, one.ownPath));
+  const [write] = ranked(fitting, ({ ownPath }) => ownPath.split("{").length - 10 * segmentsOf(ownPath).length);
   if (write === undefined) {
     const line = `${method} ${path}`;
     throw new Failure(

@@ -1,6 +1,5 @@
 /** Tries the operations at the service, asks what the evidence leaves open, and writes the file. */
 
-import { dirname, resolve } from "node:path";
 import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { routesIn } from "../../detect/source/routes.ts";
@@ -10,7 +9,6 @@ import type { Dialog } from "../dialog.ts";
 import { foundWebhooks } from "../guessing/found-webhooks.ts";
 import { scheduledCommands } from "../guessing/scheduled-commands.ts";
 import { SeededFailure, tryWithSeed } from "../guessing/seeded-retry.ts";
-import { databaseOf } from "../options.ts";
 import type { Output } from "../output.ts";
 import { commandNamesIn } from "../partial.ts";
 import { additionsTo } from "../proposal/additions.ts";
@@ -26,7 +24,7 @@ import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGroups } from "../webhooks/groups.ts";
 import { withCallKeys, withoutStandInRace } from "./call-keys.ts";
 import type { InitSource } from "./choices.ts";
-import { shortRun } from "./run.ts";
+import { settingOf, shortRun } from "./run.ts";
 import { adviceFor, refusalIn, runnable } from "./runnable.ts";
 import { askPermission, type Findings, type Trial } from "./trial.ts";
 import { withWrites } from "./writes.ts";
@@ -79,13 +77,10 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const operations: ProposedOperation[] = [];
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
   const run = (one: Proposal, sent: number) =>
-    shortRun(targetText(found.given, one, ownText), {
-      directory: dirname(resolve(output.path)),
-      requestsMax: requestsMax - found.requests - sent,
-      allowHost: options.allowHost ?? [],
-      sandbox: valueIn(found.given.place, ["start", "sandbox"]),
-      ...("start" in found.given.place && { database: databaseOf(options, true) }),
-    });
+    shortRun(
+      targetText(found.given, one, ownText),
+      settingOf(found.given, options, requestsMax - found.requests - sent),
+    );
   const named = trial.candidates.filter(({ own, isNamed }) => own !== undefined || isNamed).map(({ line }) => line);
   const { drafted, ran } =
     (found.seesEffects || hasRedis(found.given)) && hasKeys

@@ -17,11 +17,13 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { removedAtEnd } from "../../recording/removed-at-end.ts";
 import { runAll, type ScenarioWatch } from "../../runner/running-order.ts";
-import { mapIn } from "../../target-file/file-value.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { progressOn } from "../../terminal/progress.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import type { Given } from "../proposal/proposal.ts";
 
 /** For one operation and one caller: the plain requests that begin a run, and the scenario. */
 export const RUN_REQUESTS = 100;
@@ -42,6 +44,16 @@ interface Setting extends EngineChoices {
   /** It replaces `start.sandbox`, which the user may have switched off. */
   readonly sandbox?: unknown;
   readonly part?: "deliveries";
+}
+
+export function settingOf({ place, directory = "." }: Given, options: InitOptions, requestsMax: number): Setting {
+  return {
+    directory,
+    requestsMax,
+    allowHost: options.allowHost ?? [],
+    sandbox: valueIn(place, ["start", "sandbox"]),
+    ...("start" in place && { database: databaseOf(options, true) }),
+  };
 }
 
 /** `text`: a target file. */

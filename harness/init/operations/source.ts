@@ -6,13 +6,12 @@ import { withoutCredentials } from "../../detect/curl/credentials.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";
 import { isCurl } from "../../detect/curl/words.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
-import { nameAt, type Sample, type Written } from "../../detect/sample.ts";
+import { nameAt, type Sample } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
 import type { Dialog } from "../dialog.ts";
-import { bodyIn } from "../guessing/body-fields.ts";
 import { isDeclaredKeyless } from "../keyless/try-keyless.ts";
 import type { InitOptions } from "../options.ts";
 import { commandNamesIn, keyPlaceOf, ownCandidates, type PartialFile } from "../partial.ts";
@@ -107,18 +106,11 @@ export async function foundSource(
   if (line === "" && commandNamesIn(given.own).length > 0)
     return { candidates: [], caller: { headers: choices.headers }, origin: null, notes: [] };
   if (line === "") throw new Failure("usage", NO_REQUEST);
-  const guess = JSON.stringify(
-    files.sources.map((source) => bodyIn(files, { source, code: source.text })).find(isFilled) ?? {},
-  );
-  const body = options.body ?? (await dialog.text("Its body?", guess));
+  const body = options.body ?? (await dialog.text("Its body?", "{}"));
   return {
     ...fromWords([], await initChoicesOf({ ...options, request: [line.replace(/^\//, "POST /")], body })),
     found,
   };
-}
-
-function isFilled(body: Written): boolean {
-  return Object.keys(body).length > 0;
 }
 
 /** Where the user says that a webhook goes: `--request`, or a URL. */
@@ -137,8 +129,8 @@ async function contextOf(partial: PartialFile | null, options: InitOptions, isSt
   const choices = { ...given, key: given.key ?? (partial && keyPlaceOf(partial.value)) };
   const own = partial === null ? [] : ownCandidates(partial, choices.key);
   const urls = options.url ?? [partial?.value["urls"] ?? []].flat().map(String);
-  const hasCallers = Object.keys(mapIn(partial?.value, ["callers"])).some((name) =>
-    isFilled(mapIn(partial?.value, ["callers", name])),
+  const hasCallers = Object.keys(mapIn(partial?.value, ["callers"])).some(
+    (name) => Object.keys(mapIn(partial?.value, ["callers", name])).length > 0,
   );
   return { choices, known: { isStarted, urls, own, hasCallers } };
 }

@@ -47,8 +47,6 @@ export interface Trial {
   readonly isPostgresAssumed: boolean;
   /** An earlier start has run `start.install`. */
   readonly isInstalled: boolean;
-  /** The code refuses requests for a lack of funds or stock. */
-  readonly hasLimits: boolean;
   readonly files: ProjectFiles;
   readonly check: DatabaseCheck;
   /** Called before the first operation is tried. It ends the trial if it throws. */

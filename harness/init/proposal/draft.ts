@@ -1,7 +1,7 @@
 /** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
 import { Failure, isUnauthorized } from "../../core/fail.ts";
 import { Client, type Exchange, refusalOf } from "../../detect/client.ts";
-import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn } from "../../detect/key-place.ts";
+import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn, USUAL_PLACE } from "../../detect/key-place.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
 import {
   type Candidate,
@@ -40,7 +40,6 @@ export interface Draft {
   withKey(key: KeyForm): Draft;
 }
 
-/** For a target that is only started. */
 export const ANY_REQUEST = { method: "POST", path: "/", headers: {}, body: "" };
 
 /** Keys of a partial file that change how the service is started or called. */
@@ -57,6 +56,11 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
     operations: { request: operation },
     contract: { extends: "neutral", ...contract, key: { ...mapIn(contract, ["key"]), ...key } },
   });
+}
+
+/** For a service that is only started. */
+export function bareTarget(given: Given): DescribedTarget {
+  return draftTarget(given, ANY_REQUEST, { placement: USUAL_PLACE });
 }
 
 export function journeyTarget(given: Given): DescribedTarget {

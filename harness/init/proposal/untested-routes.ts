@@ -1,6 +1,6 @@
 /** Names the routes that a file leaves untested: `init` left them out, or the user's request or recording lacked them. */
 
-import { isLoginPath } from "../../detect/route-words.ts";
+import { endsWithRoute, isLoginPath, segmentsOf } from "../../detect/route-words.ts";
 import type { Route } from "../../detect/source/routes.ts";
 import { route as routeSchema } from "../../model/target/schema-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -17,7 +17,7 @@ export function unseenRoutes(
   const known = lines.map((line) => line.split(" ")[1] ?? "");
   const open = routes.filter(
     ({ path, otherPaths }) =>
-      !isLoginPath(path) && ![path, ...otherPaths].some((route) => known.some((one) => endsWithRoute(one, route))),
+      !isLoginPath(path) && ![path, ...otherPaths].some((route) => known.some((one) => fits(one, route))),
   );
   return [...new Set(open.map(({ path }) => `POST ${path}`))];
 }
@@ -43,9 +43,9 @@ export function untestedRoutes(
   return routesBeside(tested, routes);
 }
 
-/** The code may not show the prefix of a route. */
-function endsWithRoute(path: string, route: string): boolean {
-  const [sent = [], own = []] = [path, route].map((one) => one.split("/").filter(Boolean).toReversed());
-  if (own.every((part) => part.startsWith("{")) && own.length !== sent.length) return false;
-  return own.every((part, index) => part === sent[index] || (part.startsWith("{") && index < sent.length));
+/** A route that has only parameters would fit the end of any path. */
+function fits(path: string, route: string): boolean {
+  const own = segmentsOf(route);
+  if (own.every((part) => part.startsWith("{")) && own.length !== segmentsOf(path).length) return false;
+  return endsWithRoute(path, route);
 }

@@ -18,13 +18,11 @@ import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/project.ts";
 import { blockNotes } from "../start/sandbox.ts";
-import { mayLackTable, outputOf } from "./lead.ts";
+import { type Change, mayLackTable, outputOf } from "./lead.ts";
 
-export interface Retraction {
+export interface Retraction extends Change {
   /** The name of the variable, or the key of `start`. */
   readonly subject: string;
-  readonly title: string;
-  readonly given: Given;
 }
 
 const STEPS = [

@@ -81,7 +81,7 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   expect(unasked).toMatchObject({
     code: 2,
     text: "",
-    stderr: expect.stringMatching(/exec node server.js[\s\S]*add --yes/),
+    stderr: expect.stringMatching(/--record-command[\s\S]*exec node server.js[\s\S]*add --yes/),
   });
 
   const { code, stdout, stderr, text, file } = await init("--yes", "--ci");

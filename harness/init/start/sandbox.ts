@@ -1,6 +1,5 @@
 /** The sandbox of each start that `init` makes: its line in the file, and what it has blocked. */
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { sandboxNotes, withBlocks } from "../../environment/sandbox/blocks.ts";
 import { isLoopback } from "../../environment/sandbox/policy.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -9,7 +8,7 @@ import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { upperName } from "../project/settings/env-values.ts";
 import { isShownAddress } from "../project/settings/variables.ts";
-import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import { bareTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 
 const MOCK_URL = /\b(?:https?|wss?|smtps?|grpc):\/\/(?:[^\s/@]*@)?([\w.-]+:\d+|\[::1\]:\d+)/g;
@@ -84,7 +83,7 @@ export function startedTarget(given: Given): Target | null {
   const place = { ...given.place, start: { ready: "GET /", ...start } };
   const { callers: _, ...rest } = given;
   try {
-    return draftTarget({ ...rest, place, own: {}, caller: {} }, ANY_REQUEST, { placement: USUAL_PLACE });
+    return bareTarget({ ...rest, place, own: {}, caller: {} });
   } catch (error) {
     // Such a file has started nothing.
     if (error instanceof Failure) return null;

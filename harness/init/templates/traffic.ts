@@ -2,7 +2,6 @@
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { routesIn } from "../../detect/source/routes.ts";
@@ -17,22 +16,23 @@ import { CallerSessions } from "../../runner/sending/caller-sessions.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
 import type { GivenTraffic } from "../given-traffic.ts";
+import { signUpsIn } from "../guessing/recorded-sign-ups.ts";
 import { hasLimits } from "../guessing/seed.ts";
 import { journeysOf } from "../journeys/wanted-journeys.ts";
 import { servedDocument } from "../openapi/download.ts";
 import type { InitChoices, InitSource } from "../operations/choices.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";
-import { databaseOf, type InitOptions } from "../options.ts";
-import { ANY_REQUEST, draftTarget, journeyTarget } from "../proposal/draft.ts";
+import type { InitOptions } from "../options.ts";
+import { bareTarget, journeyTarget } from "../proposal/draft.ts";
 import { leftOutNote, NoneAccepted } from "../proposal/left-out.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { record, recordTests } from "../record.ts";
 import { servedRequests } from "../recorded-host.ts";
 import { rateLimitOf } from "../recovery/rate-limit.ts";
 import type { DatabaseCheck } from "../start/database-check.ts";
+import { singleStart } from "../start/single-start.ts";
 import { type Learned, learnTraffic } from "./learn.ts";
-import { signUpsIn } from "./sign-ups.ts";
 
 /** The terminal names this many of the requests that were left out. */
 const NAMED_MAX = 5;
@@ -48,15 +48,12 @@ interface Session {
 
 /** The replay has a start of its own, because it needs a fresh database. */
 export async function trafficSource(given: Given, traffic: GivenTraffic, session: Session): Promise<InitSource> {
-  const { options, choices, files, check } = session;
-  const ready = valueIn(given.place, ["start", "ready"]);
-  const alone = withStart({ ...given, caller: { headers: choices.headers } }, { replicas: 1, ready: ready ?? "GET /" });
-  const targetOf = (one: Given): Target => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
-  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+  const { options, choices, files } = session;
+  const { alone, environment } = singleStart({ ...given, caller: { headers: choices.headers } }, session);
   const journeys = (options.operations && !options.record) || options.recordCommand ? journeysOf(given, options) : {};
   const tests = Object.keys(journeys).length > 0 ? journeyTarget({ ...alone, journeys }).file.journeys : undefined;
   if (options.record || tests)
-    traffic.live ??= await firstLook(targetOf(alone), environment, (running, signal, progress) => {
+    traffic.live ??= await firstLook(bareTarget(alone), environment, (running, signal, progress) => {
       progress.end();
       return tests ? recordTests(tests, running, signal) : record(running.urls[0] as URL, options, signal);
     });
@@ -69,7 +66,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       "usage",
       "found only requests that read, expected one that writes, such as POST /orders: record one",
     );
-  const target = targetOf(traffic.live ? withStart(alone, { install: undefined }) : alone);
+  const target = bareTarget(traffic.live ? withStart(alone, { install: undefined }) : alone);
   const learned = await firstLook(target, environment, async ({ urls, dependencies }, signal, progress) => {
     const sent = trafficTo(urls, signal, rateLimitOf(files));
     const own = options.recordedHost === undefined ? await servedRequests(sent, all, isKnown) : likely;

@@ -1,30 +1,25 @@
 /** Writes a file for saved webhook payloads, after a short run has sent them to the service. */
 
-import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { trafficTo } from "../../detect/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import type { Dialog } from "../dialog.ts";
 import { foundWebhooks } from "../guessing/found-webhooks.ts";
 import { withSetup } from "../guessing/webhook-setup.ts";
 import { withCallKeys } from "../operations/call-keys.ts";
 import type { InitSource } from "../operations/choices.ts";
-import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "../operations/run.ts";
-import { checkedHosts, withStart } from "../operations/trial.ts";
+import { RUN_REQUESTS, RUN_REQUESTS_SPARE, settingOf, shortRun } from "../operations/run.ts";
+import { checkedHosts } from "../operations/trial.ts";
 import { writesSeen } from "../operations/writes.ts";
-import { databaseOf, type InitOptions } from "../options.ts";
+import type { InitOptions } from "../options.ts";
 import type { Output } from "../output.ts";
-import { draftTarget } from "../proposal/draft.ts";
+import { bareTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { readyRequest } from "../proposal/ready.ts";
 import { deliveriesText } from "../proposal/target-text.ts";
 import { untestedRoutes } from "../proposal/untested-routes.ts";
 import type { DatabaseCheck } from "../start/database-check.ts";
 import { blockNotes } from "../start/sandbox.ts";
+import { singleStart, withReady } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import type { Payload } from "./payload.ts";
 import { deliveryLines, payloadAt, webhookPath } from "./webhook.ts";
@@ -46,8 +41,9 @@ export async function initDeliveries(
   given: Given,
   paths: readonly string[],
   route: string | undefined,
-  { options, files, output, dialog, check, isTried }: Session,
+  session: Session,
 ): Promise<Summary> {
+  const { options, files, output, dialog, isTried } = session;
   const payloads = paths.map((one) => payloadAt(one, files, route));
   const path = await webhookPath(route, payloads, files, dialog);
   const prepared = payloads.map((one) => withSetup(one, files, given.own));
@@ -55,20 +51,14 @@ export async function initDeliveries(
   const versions = steps.length === 0 ? [payloads] : [payloads, prepared];
   const requestsMax = RUN_REQUESTS * (payloads.length + steps.length) + RUN_REQUESTS_SPARE;
   const isStarted = "start" in given.place;
-  if (isTried) await checkedHosts(targetAt(given, path).file, options, versions.length * requestsMax, dialog);
-  const setting = isStarted ? { database: databaseOf(options, true) } : {};
-  const known = isStarted ? await withReady(given, path, { options, output, check }) : given;
+  const { alone } = singleStart({ ...given, caller: {} }, session);
+  if (isTried) await checkedHosts(bareTarget(alone).file, options, versions.length * requestsMax, dialog);
+  const setting = { ...settingOf(given, options, requestsMax), part: "deliveries" } as const;
+  const known = await readyOrDraft(given, path, session);
   const tried = async (version: readonly Payload[]) => {
     const lines = deliveryLines(version, path, given, files);
     const { judgement, requests } = isTried
-      ? await shortRun(deliveriesText(known, lines, [], output.ownText), {
-          ...setting,
-          directory: dirname(resolve(output.path)),
-          requestsMax,
-          allowHost: options.allowHost ?? [],
-          part: "deliveries",
-          sandbox: valueIn(given.place, ["start", "sandbox"]),
-        })
+      ? await shortRun(deliveriesText(known, lines, [], output.ownText), setting)
       : { judgement: new Failure("usage", "there is no service: give --start or --url"), requests: 0 };
     const seen = judgement instanceof Failure ? null : writesSeen(judgement, (name = "") => name);
     return { lines, judgement, requests, seen };
@@ -120,9 +110,8 @@ export async function initDeliveries(
 export async function initFoundWebhooks(given: Given, source: InitSource, session: Session): Promise<Summary> {
   const { webhooks = [], leftOut = [] } = source;
   const { output } = session;
-  const installed = { ...given, isInstalled: source.found !== undefined };
-  const known =
-    "start" in given.place ? await withReady(installed, webhooks[0]?.samples[0].path ?? "/", session) : given;
+  const installed = { ...given, isInstalled: source.found !== undefined && "start" in given.place };
+  const known = await readyOrDraft(installed, webhooks[0]?.samples[0].path ?? "/", session);
   const found = await foundWebhooks(known, webhooks, session);
   const [first] = found.leftOut;
   const all = [...found.leftOut, ...leftOut];
@@ -146,25 +135,9 @@ export async function initFoundWebhooks(given: Given, source: InitSource, sessio
   return { ...NOTHING_SEEN, file: output.path, requests, operations, findings, notes, questions };
 }
 
-/** This start also checks which database the service uses. */
-async function withReady(
-  given: Given,
-  path: string,
-  { options, output, check }: Pick<Session, "options" | "output" | "check">,
-): Promise<Given> {
-  const isKnown = valueIn(given.place, ["start", "ready"]) !== undefined;
-  const ready = await firstLook(
-    targetAt(given, path),
-    { database: databaseOf(options, true), takesAnyResponse: !isKnown, beforeData: check },
-    async ({ urls }, signal) => (isKnown ? {} : readyRequest(trafficTo(urls, signal), path)),
-  ).catch(async (error: unknown) => {
-    throw error instanceof Failure ? await output.failure(error, given, { candidates: [], notes: [] }) : error;
+async function readyOrDraft(given: Given, path: string, session: Session): Promise<Given> {
+  if (!("start" in given.place)) return given;
+  return withReady(given, session, path).catch(async (error: unknown) => {
+    throw error instanceof Failure ? await session.output.failure(error, given, { candidates: [], notes: [] }) : error;
   });
-  return withStart(given, { ...ready });
-}
-
-function targetAt(given: Given, path: string) {
-  const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
-  const request = { method: "POST", path, headers: {}, body: "" };
-  return draftTarget(withStart({ ...given, caller: {} }, { ready }), request, { placement: USUAL_PLACE });
 }

@@ -1,7 +1,6 @@
 /** Starts the service to find out which operation makes the object that a webhook names, and what else acts on it. */
 import { Failure } from "../../core/fail.ts";
 import { Client } from "../../detect/client.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { trafficTo } from "../../detect/traffic.ts";
@@ -13,9 +12,10 @@ import { interruption } from "../../terminal/interruption.ts";
 import { lookupResponses } from "../guessing/webhook-lookup.ts";
 import { makersAmong } from "../keyless/makers.ts";
 import { formsOf, withOwnSteps } from "../keyless/setups.ts";
+import { notATarget } from "../operations/run.ts";
 import { missingRead, withResponse } from "../operations/unanswered.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
-import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import { bareTarget } from "../proposal/draft.ts";
 import { type Given, isOn, type Proposal } from "../proposal/proposal.ts";
 import { deliveriesText } from "../proposal/target-text.ts";
 import { rateLimitOf } from "../recovery/rate-limit.ts";
@@ -66,7 +66,7 @@ async function searched(given: Given, search: Search): Promise<WebhookObjects> {
   const { makers, actions } = rolesOf(search.operations);
   if (makers.length === 0) return nothing;
   const [sinceMs, interrupted] = [Date.now(), interruption()];
-  const target = draftTarget({ ...given, isInstalled: true }, ANY_REQUEST, { placement: USUAL_PLACE });
+  const target = bareTarget({ ...given, isInstalled: true });
   return firstLook(
     target,
     { database: databaseOf(options, true), showsChanges: true },
@@ -110,6 +110,5 @@ function rolesOf({ candidates, key, operations, keyless }: Operations) {
 
 function deliveryTarget(given: Given, lines: readonly string[]) {
   const { value } = new YamlSource(deliveriesText(given, lines, []));
-  const failureOf = ([first]: readonly { readonly message: string }[]) => new Failure("usage", first?.message ?? "");
-  return parseTarget(value, given.directory ?? process.cwd(), failureOf, "deliveries");
+  return parseTarget(value, given.directory ?? process.cwd(), notATarget, "deliveries");
 }

@@ -1,12 +1,11 @@
 /** `init` with saved webhook payloads: writes `deliveries`, and sends them to the service. */
 import { Failure } from "../../core/fail.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
-import { webhookPaths } from "../../detect/source/routes.ts";
 import type { Dialog } from "../dialog.ts";
-import { signatureHeaderIn } from "../guessing/webhook-sender.ts";
+import { webhookPaths } from "../guessing/code-hints.ts";
+import { signLines } from "../guessing/webhook-signature.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { webhookSecretOf } from "../proposal/stripe-webhook.ts";
-import { below, comment, commented, entries } from "../proposal/yaml-lines.ts";
+import { below, entries } from "../proposal/yaml-lines.ts";
 import { type Payload, payloadIn } from "./payload.ts";
 
 /** Shopify's library refuses a webhook without them, and a saved body does not show them. */
@@ -56,25 +55,4 @@ export function deliveryLines(
       ...entries({ ...(Object.keys(headers).length > 0 && { headers }), ...(setup && { setup }), body }),
     ]);
   });
-}
-
-function signLines(scheme: Payload["scheme"], given: Given, files: ProjectFiles): readonly string[] {
-  if (scheme === null) {
-    const [header, secret] = [signatureHeaderIn(files), webhookSecretOf(given, "webhook")];
-    const value = files.find(/["'`]sha256=/) && "sha256=${digest}";
-    if (header !== undefined && secret !== undefined)
-      return commented("sign", {
-        value: { scheme: "hmac", header, ...(value && { value }), secret },
-        seen: "a guess from the code",
-      });
-    return [
-      comment(
-        `sign: { scheme: hmac, header: ${header ?? "x-signature"}, secret: … } # if the service checks signatures`,
-      ),
-    ];
-  }
-  const isUnchecked = "start" in given.place && !files.find(/signature|hmac|construct_?event/i);
-  const secret =
-    webhookSecretOf(given, scheme) ?? (isUnchecked ? "whsec_unchecked" : "${env:IDEMPROOF_WEBHOOK_SECRET}");
-  return entries({ sign: { scheme, secret } });
 }

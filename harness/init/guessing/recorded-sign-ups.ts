@@ -6,9 +6,9 @@ import { routesIn } from "../../detect/source/routes.ts";
 import { TEST_PASSWORD } from "../../detect/test-values.ts";
 import { type Recorded, recorded } from "../../journeys/recorded.ts";
 import { formText } from "../../model/target/payload-form.ts";
-import { documentOf } from "../guessing/route-document.ts";
 import { loginRequest, signUpRequest } from "../openapi/accounts.ts";
 import { writesOf } from "../openapi/operations.ts";
+import { documentOf } from "./route-document.ts";
 
 const ACCOUNT = { user: "alice", email: "alice@example.com", password: TEST_PASSWORD };
 

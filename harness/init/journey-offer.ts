@@ -1,0 +1,44 @@
+/** A plain `init` offers a test or a recording first. To guess the requests from the code is only its fallback. */
+import { existsSync } from "node:fs";
+import { isTrafficFile } from "../journeys/files/traffic-file.ts";
+import type { Arguments } from "./arguments.ts";
+import type { Dialog } from "./dialog.ts";
+import type { InitOptions } from "./options.ts";
+
+/** What the user could have typed after `init`. */
+interface Choice {
+  readonly words: readonly string[];
+  readonly options: InitOptions;
+}
+
+const HINT =
+  "init guesses the requests from the project. To use real ones, add --record-command '<your test>', --record, or a HAR, Postman, or .http file";
+const OFFER = `init works best with real requests. Type one of these:
+  a command   your test, which sends its requests to $IDEMPROOF_URL, such as npm run test:api
+  a path      a HAR file, a Postman collection, or an .http file
+  record      you send the requests, such as with a browser
+  guess       init guesses them from the project`;
+
+/** Nothing that the user gave is about requests. */
+export function isPlainInit({ namesRequest, traffic, partial }: Arguments, options: InitOptions): boolean {
+  const { operations, body, header, keyHeader, keyField } = options;
+  const isDescribed = (operations ?? body ?? header ?? keyHeader ?? keyField) !== undefined;
+  return !namesRequest && !isDescribed && traffic === null && partial === null;
+}
+
+/** Null: `init` has to guess. */
+export async function offerJourney(dialog: Dialog): Promise<Choice | null> {
+  process.stderr.write(`${dialog.isAsking ? OFFER : HINT}\n`);
+  return choiceIn(await dialog.text("Which requests?", "guess"));
+}
+
+export function choiceIn(answer: string): Choice | null {
+  // A yes or a no is never meant as a command.
+  if (/^(guess|y|yes|n|no|none)$/i.test(answer)) return null;
+  if (/^(--)?record$/i.test(answer)) return { words: [], options: { record: true } };
+  // A terminal quotes or escapes the path of a file that is dropped on it.
+  const unquoted = answer.replace(/^(["'])([^"']*)\1$/, "$2");
+  const path = unquoted.replaceAll("\\ ", " ");
+  if ((!path.includes(" ") || existsSync(path)) && isTrafficFile(path)) return { words: [path], options: {} };
+  return { words: [], options: { record: true, recordCommand: unquoted } };
+}

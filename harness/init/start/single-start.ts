@@ -1,0 +1,42 @@
+/** Starts one replica for a few requests, before `init` knows an operation. */
+
+import { trafficTo } from "../../detect/traffic.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { firstLook } from "../../terminal/first-look.ts";
+import { withStart } from "../operations/trial.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import { bareTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { readyRequest } from "../proposal/ready.ts";
+import type { DatabaseCheck } from "./database-check.ts";
+
+interface Session {
+  readonly options: InitOptions;
+  readonly check: DatabaseCheck;
+}
+
+/** Idemproof needs a `ready`. Until one is found, any response to `GET /` will do. */
+export function singleStart(given: Given, { options, check }: Session) {
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const alone = withStart(given, { replicas: 1, ready: ready ?? "GET /" });
+  const environment = {
+    ...("start" in given.place && { database: databaseOf(options, true) }),
+    takesAnyResponse: ready === undefined,
+    beforeData: check,
+  };
+  return { alone, environment };
+}
+
+/** Adds a `ready` if there is none. This start also checks which database the service uses. */
+export async function withReady(
+  given: Given,
+  session: Session,
+  path = "/",
+  hints: readonly string[] = [],
+): Promise<Given> {
+  const { alone, environment } = singleStart({ ...given, caller: {} }, session);
+  return firstLook(bareTarget(alone), environment, async ({ urls }, signal) => {
+    if (!environment.takesAnyResponse) return given;
+    return withStart(given, { ...(await readyRequest(trafficTo(urls, signal), path, hints)) });
+  });
+}
