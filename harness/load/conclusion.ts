@@ -8,11 +8,11 @@ import { headlineOf } from "./headline.ts";
 import { RATE_MAX } from "./load-plan.ts";
 import { isHeld, judgeLoadThreshold, type LoadThreshold, missedLimit, withUsualLimits } from "./thresholds.ts";
 
-type Concluded = "result" | "headline" | "reasons" | "held" | "figures" | "peak" | "thresholds";
+type Concluded = "result" | "headline" | "reasons" | "limitedBy" | "held" | "figures" | "peak" | "thresholds";
 
 export type MeasuredLoad = Omit<LoadReport, Concluded | "steps"> & { readonly steps: readonly MeasuredStep[] };
 
-/** Harm decides first, then what makes the figures worthless, then the thresholds. `gaps`: further reasons to doubt it. */
+/** Harm decides first, then what makes the figures worthless, then the thresholds. `gaps`: the missing shards. */
 export function conclude(
   measured: MeasuredLoad,
   given: readonly LoadThreshold[],
@@ -28,7 +28,9 @@ export function conclude(
   const held = heldStep(isCut ? steps.slice(0, -1) : steps, load.mode);
   const figures =
     held !== undefined && (load.mode === "search" || load.mode === "connections") ? figuresOf(held) : measured.total;
-  const behind = generatorDoubt(measured, steps, held);
+  const isAtRateMax = load.mode === "search" && (held?.offeredRate ?? 0) >= RATE_MAX * 0.99;
+  const ofGenerator = generatorDoubt(measured, isAtRateMax ? [] : steps, held);
+  const behind = ofGenerator ?? (isAtRateMax ? `the search ends at ${rateText(RATE_MAX)} operations/s` : null);
   const isFound = load.mode !== "search" || held !== undefined;
   const isPart = (measured.shard?.count ?? 1) > 1;
   const untrusted = [
@@ -60,10 +62,11 @@ export function conclude(
     ["missed", missed],
     ["inconclusive", unknown],
   ] as const;
-  const report = {
+  const report: Omit<LoadReport, "headline"> = {
     ...measured,
-    result: lists.find(([, reasons]) => reasons.length > 0)?.[0] ?? ("pass" as const),
+    result: lists.find(([, reasons]) => reasons.length > 0)?.[0] ?? "pass",
     reasons: [...harms, ...doubts, ...missed, ...(untrusted === undefined ? unknown : [])],
+    limitedBy: ofGenerator !== null ? "generator" : gaps.length > 0 ? "missing-shard" : null,
     steps,
     held: held === undefined ? null : steps.indexOf(held),
     figures,
@@ -124,8 +127,6 @@ function generatorDoubt(
 ): string | null {
   const advice = "Lower the rate, give it a machine of its own, or split the load with --shard";
   if (generatorFailure !== null) return `the generator could not send some requests: ${generatorFailure}`;
-  if (load.mode === "search" && (held?.offeredRate ?? 0) >= RATE_MAX * 0.99)
-    return `the search ends at ${rateText(RATE_MAX)} operations/s`;
   const wasLate = (step: LoadStep): boolean => isLate(step, { load });
   const nearest = steps
     .filter(

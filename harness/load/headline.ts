@@ -11,11 +11,11 @@ import { singleQuestions } from "../report/reporters/questions.ts";
 type Concluded = Omit<LoadReport, "headline">;
 
 export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadReport["headline"] {
-  const rate = rateSentence(report, isGeneratorBehind);
-  const harm = harmSentence(report) + heldRulesText(report);
-  if (!report.load.isOfJourneys) return [rate, harm];
-  const ofJourneys = (text: string): string => text.replace(/(?<=(\d|No) )operation/g, "journey");
-  return [ofJourneys(rate).replace(/over (\d+) connections/, "with $1 users at once"), ofJourneys(harm)];
+  return [rateSentence(report, isGeneratorBehind), harmSentence(report) + heldRulesText(report)];
+}
+
+function nounOf({ isOfJourneys }: Concluded["load"]): string {
+  return isOfJourneys ? "journey" : "operation";
 }
 
 function heldRulesText({ watched, result }: Concluded): string {
@@ -27,24 +27,25 @@ function rateSentence({ load, steps, held, figures, peak, total }: Concluded, is
   if (total.requests === 0) return "No load was measured.";
   const best = steps[held ?? -1];
   if (load.mode === "connections") {
+    const how = load.isOfJourneys ? `with ${load.connections} users at once` : `over ${load.connections} connections`;
     const without = peak === null ? "" : `, and ${rateText(peak.withoutKeys)}/s without keys`;
-    return `Completed ${rateText(figures.achievedRate)} operations/s${p99Of(figures)} over ${load.connections} connections${without}.`;
+    return `Completed ${rateText(figures.achievedRate)} ${nounOf(load)}s/s${p99Of(figures)} ${how}${without}.`;
   }
   if (isGeneratorBehind) {
     const before =
-      best === undefined || load.mode === "rate" ? "" : ` beyond ${rateText(best.offeredRate)} operations/s`;
+      best === undefined || load.mode === "rate" ? "" : ` beyond ${rateText(best.offeredRate)} ${nounOf(load)}s/s`;
     return `The generator fell behind${before}, so the limit of the service is unknown.`;
   }
   if (best === undefined) {
     if (load.mode === "search") return "Held none of the rates that were tried.";
     const errors =
       total.errors === 0 ? "" : `; ${percentText(total.errors / total.requests)} of the requests failed or were shed`;
-    return `Completed ${rateText(total.achievedRate)} of ${rateText(total.offeredRate)} operations/s${p99Of(total)}${errors}.`;
+    return `Completed ${rateText(total.achievedRate)} of ${rateText(total.offeredRate)} ${nounOf(load)}s/s${p99Of(total)}${errors}.`;
   }
   const beyond = steps.filter((step) => load.mode === "stages" && step.offeredRate > best.offeredRate * 1.01);
   const broke =
     beyond.length === 0 ? "" : `, but not ${rateText(Math.min(...beyond.map((step) => step.offeredRate)))}/s`;
-  return `Held ${rateText(best.offeredRate)} operations/s${p99Of(best)}${broke}.`;
+  return `Held ${rateText(best.offeredRate)} ${nounOf(load)}s/s${p99Of(best)}${broke}.`;
 }
 
 function p99Of({ latencyMicros }: LoadFigures): string {
@@ -52,10 +53,10 @@ function p99Of({ latencyMicros }: LoadFigures): string {
 }
 
 function harmSentence({ judged, violations, steps, watched, load, weakEvidence = [] }: Concluded): string {
-  const all = `${countText(judged.operations)} operation${judged.operations === 1 ? "" : "s"}`;
+  const all = `${countText(judged.operations)} ${nounOf(load)}${judged.operations === 1 ? "" : "s"}`;
   const [worst] = violations;
   if (worst === undefined) {
-    if (judged.operations === 0) return "No operation could be checked.";
+    if (judged.operations === 0) return `No ${nounOf(load)} could be checked.`;
     const open = singleQuestions(weakEvidence);
     const harms = open.every((one) => one.harms?.join() === "lost") ? "Losses" : "Duplicates";
     const names = [...new Set(open.map(({ name }) => name))].join(", ");
@@ -66,7 +67,7 @@ function harmSentence({ judged, violations, steps, watched, load, weakEvidence =
     return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.`;
   }
   const step = steps.find((one) => isDuring(one, worst.atMs));
-  const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;
+  const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} ${nounOf(load)}s/s`;
   if (worst.rule !== undefined) return `The rule ${worst.rule} was broken${when}.`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
   const about = worst.harm === "twice" && judged.isEstimate ? "About " : "";

@@ -2,6 +2,7 @@
 import type { ComparedLoad } from "../../report/load/load-baseline.ts";
 import type { LoadFigures, LoadReport } from "../../report/load/load-report.ts";
 import { percentText, rateText } from "../../report/reporters/load/load-words.ts";
+import { olderLoadLimit } from "../../model/run/older-files.ts";
 
 /** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
 const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);
@@ -55,15 +56,12 @@ export function valuesIn(
   return byOperation?.[operation] ?? null;
 }
 
-function doubtOf({ shard, ending, reasons, figures, load, held }: LoadReport): string | null {
+function doubtOf({ shard, ending, reasons, figures, load, held, limitedBy = olderLoadLimit(reasons) }: LoadReport): string | null {
   if (shard !== undefined && shard.count > 1) return "is only one shard";
   if (ending !== "done") return "did not run to its end";
   if (figures.latencyMicros === null) return "sent no request";
   if (load.mode === "search" && held === null) return "held no rate";
-  if (reasons.some((reason) => reason.startsWith("the generator "))) return "was limited by its generator";
-  return reasons.some((reason) => /^shards? \d[^:]* (missing|without a load\.json)/.test(reason))
-    ? "lacks a shard"
-    : null;
+  return limitedBy && { generator: "was limited by its generator", "missing-shard": "lacks a shard" }[limitedBy];
 }
 
 export function differencesOf(before: ComparedLoad, now: ComparedLoad): readonly Difference[] {

@@ -51,9 +51,8 @@ export async function verdictOfWindow(path: string, history: string): Promise<Wi
     tellsReplays: scenario.tellsReplays,
     limited: scenario.findings.reduce((sum, { limited }) => sum + limited.length, 0),
     watched,
-    weakEvidence: weakEvidence.map((one) =>
-      /\d+ operation/.test(one.message) ? { ...one, message: `${one.message} (in ${history})` } : one,
-    ),
+    // A warning counts and quotes only what this window has.
+    weakEvidence: weakEvidence.map((one) => ({ ...one, message: `${one.message} (in ${history})` })),
     blindSpots,
     shares: sharesIn(judgement.history),
   };

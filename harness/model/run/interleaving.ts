@@ -51,3 +51,6 @@ interface ChosenInterleaving {
   readonly sides: readonly Side[];
   readonly times: number;
 }
+
+/** A gap of the interleavings. Histories have it, so it must not change. */
+export const VARYING_STATEMENTS = "some could not be run, because the statements differ from one request to the next";

@@ -129,3 +129,8 @@ export function olderMemberFacts(member: string): MemberFacts {
     otherField: / with another (.+)$/.exec(member)?.[1],
   };
 }
+
+export function olderLoadLimit(reasons: readonly string[]): "generator" | "missing-shard" | null {
+  if (reasons.some((reason) => reason.startsWith("the generator "))) return "generator";
+  return reasons.some((reason) => /^shards? \d[^:]* (missing|without a load\.json)/.test(reason)) ? "missing-shard" : null;
+}

@@ -234,12 +234,21 @@ function partOf<Shape extends z.core.$ZodShape>(group: z.ZodObject<Shape, z.core
 
 export type ContractOverrides = z.output<typeof contractOverridesSchema>;
 
+/** Reports and histories keep the id of a contract, so its form never changes. */
+const OWN_KEYS = " with its own ";
+
+/** `own`: the keys that the target file sets. */
+export function partsOfContractId(id: string): { readonly profile: string; readonly own: readonly string[] } {
+  const [profile = id, ...lists] = id.split(OWN_KEYS);
+  return { profile, own: lists.flatMap((list) => list.split(", ")) };
+}
+
 /** The profile with the overrides laid over it: groups of promises are merged, single promises replaced. */
 export function extendContract(profile: Contract, overrides: ContractOverrides): Contract {
   const { extends: _, ...rest } = overrides;
   const own = Object.keys(rest).filter((name) => rest[name as keyof typeof rest] !== undefined);
   const merged: Record<string, unknown> = { ...profile };
-  if (own.length > 0) merged["id"] = `${profile.id} with its own ${own.join(", ")}`;
+  if (own.length > 0) merged["id"] = profile.id + OWN_KEYS + own.join(", ");
   for (const [name, value] of Object.entries(rest)) {
     if (value === undefined) continue;
     const inherited = merged[name];

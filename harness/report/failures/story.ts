@@ -1,5 +1,6 @@
 /** A story describes what happened around one violation, in reading order. Headlines and the evidence of a page are built from it. */
 import type { Headers, Micros } from "../../model/target/operation.ts";
+import { type Outcome } from "../../model/target/operation.ts";
 
 export type { InvariantId } from "../../model/run/invariant.ts";
 
@@ -78,6 +79,8 @@ export interface StoryResponse {
   readonly status: number | null;
   /** Such as `no response: aborted`. */
   readonly words: string;
+  /** Only without a response. */
+  readonly failure?: Exclude<Outcome, { kind: "responded" }>;
   readonly headers: Headers;
   /** It may be cut. */
   readonly body: string;

@@ -151,6 +151,8 @@ export const loadSchema = z.strictObject({
   headline: z.tuple([z.string(), z.string()]),
   /** Why it is not a pass. */
   reasons: z.array(z.string()),
+  /** Why the figures do not show what the service can do, or null. Left out by older releases. */
+  limitedBy: z.enum(["generator", "missing-shard"]).nullable().optional(),
   /** What was not checked, and other facts that do not change the result. */
   notes: z.array(z.string()),
   target: z.string(),

@@ -1,4 +1,5 @@
 /** Says what the interleavings of a run could not cover. */
+import { VARYING_STATEMENTS } from "../../model/run/interleaving.ts";
 
 interface Explored {
   readonly gaps?: readonly string[] | undefined;
@@ -6,9 +7,6 @@ interface Explored {
 
 /** Further gaps are only in report.json. */
 const GAPS_LISTED_MAX = 4;
-
-/** The user can do nothing about this gap, so the terminal has it only with `--verbose`. */
-const OF_VARYING_STATEMENTS = /^some could not be run/;
 
 export function interleavingRemarks({
   orders = [],
@@ -19,6 +17,7 @@ export function interleavingRemarks({
   if (gaps.length === 0) return [];
   const more = gaps.length > GAPS_LISTED_MAX ? [`and ${gaps.length - GAPS_LISTED_MAX} more in report.json`] : [];
   const listed = [...gaps.slice(0, GAPS_LISTED_MAX), ...more].join("; ");
-  const kind = gaps.every((gap) => OF_VARYING_STATEMENTS.test(gap)) ? "detail" : "partial";
+  // The user can do nothing about this gap, so the terminal has it only with `--verbose`.
+  const kind = gaps.every((gap) => gap === VARYING_STATEMENTS) ? "detail" : "partial";
   return [{ kind, text: `not all interleavings ran: ${listed}` }];
 }

@@ -123,10 +123,11 @@ function keyWords(first: TracedCall, second: TracedCall): string {
   return "another key";
 }
 
-function payloadWords(first: TracedCall, { digest }: TracedCall, fields: readonly string[]): string {
+function payloadWords(first: TracedCall, { digest, key }: TracedCall, fields: readonly string[]): string {
   if (digest === undefined) return "";
   if (digest === first.digest) return ", the same payload";
-  return fields.some((field) => !field.startsWith("key: ")) ? ", another payload" : ", another account or payload";
+  const ofKey = Number(key !== first.key);
+  return fields.length > ofKey ? ", another payload" : ", another account or payload";
 }
 
 function changedFields(first: TracedCall, second: TracedCall): readonly string[] {

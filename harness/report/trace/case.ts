@@ -33,6 +33,6 @@ export function wrongTallies({ history, victims, violation }: Case): readonly Ta
     .sort((one, other) => Number(other.amounts?.what === what) - Number(one.amounts?.what === what));
 }
 
-export function isInTable({ site }: Tally, table: string): boolean {
+export function isInTable({ site }: Pick<Tally, "site">, table: string): boolean {
   return site.split(/[^\w$]+/).includes(table);
 }

@@ -34,8 +34,10 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
     }
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };
-    case "missing":
-      return { kind: "missing", by: "", text: stepWords(entry.deed, cast).text.replace(/, (no key|key .*)$/, "") };
+    case "missing": {
+const { step } = entry.deed;
+      return { kind: "missing", by: "", text: step.type === "call" ? callWords(step) : stepWords(entry.deed, cast).text };
+}
     case "deed":
       return {
         by: makerWords(entry.deed, cast),
@@ -165,7 +167,7 @@ function stepWords({ step, makers }: Deed, { violation }: Case): Pick<TraceRow, 
   if (step.type === "call") {
     const key = callKeyWords(step, violation.action !== undefined);
     const result = callResult(step);
-    return { kind: "call", text: `call to ${step.dependency}: ${step.route}${key}`, ...(result !== "" && { result }) };
+    return { kind: "call", text: callWords(step) + key, ...(result !== "" && { result }) };
   }
   const place = makers.length > 1 ? `connection ${step.connection}: ` : "";
   if (step.type === "disconnect") {
@@ -175,6 +177,10 @@ function stepWords({ step, makers }: Deed, { violation }: Case): Pick<TraceRow, 
   const result = statementResult(step);
   const text = step.isAutocommit ? "commit (automatic)" : step.text;
   return { kind: "statement", text: `${place}${text}`, ...(result !== "" && { result }) };
+}
+
+function callWords({ dependency, route }: TracedCall): string {
+ return `call to ${dependency}: ${route}`;
 }
 
 /** Where the requests have no key, the provider's is named as such. It is missed only where money moves. */

@@ -208,9 +208,14 @@ function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean
   return isQueried || step.writes.some((table) => sites?.includes(table));
 }
 
-/** The violation names the table or the route. */
-function isJudged({ violation: { call, message, kind } }: Case, { step }: Deed): boolean {
+
+/** The violation is about this table or route. */
+function isJudged(found: Case, { step }: Deed): boolean {
+  const { call, kind, measure } = found.violation;
   if (step.type === "call") return call === undefined ? /charge|call/.test(kind ?? "") : call.route === step.route;
-  const words = message.split(/[^\w$]+/);
-  return call === undefined && step.type === "statement" && step.writes.some((table) => words.includes(table));
+  if (call !== undefined || step.type !== "statement") return false;
+  const places = measure
+    ? [{ site: measure.site ?? measure.what }]
+    : wrongTallies(found).filter(({ source, isMain }) => source === "table" && isMain);
+  return step.writes.some((table) => places.some((one) => isInTable(one, table)));
 }

@@ -2,6 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { Catalogue } from "../../store-proxy/catalogue.ts";
 import type { Scheduled, TimedStep } from "./scheduler.ts";
+import { VARYING_STATEMENTS } from "../../model/run/interleaving.ts";
 
 /** An interleaving with more statements counts as several, which bounds the work for a large application. */
 const STATEMENTS_PER_COUNT = 30;
@@ -53,7 +54,7 @@ export class InterleavingCoverage {
     const { notFollowed } = this.givenUp;
     return [
       ...[...this.#wholes].map((whole) => `no switch inside ${whole}`),
-      ...(notFollowed > 0 ? ["some could not be run, because the statements differ from one request to the next"] : []),
+      ...(notFollowed > 0 ? [VARYING_STATEMENTS] : []),
     ];
   }
 

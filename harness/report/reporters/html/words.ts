@@ -29,8 +29,9 @@ const STATUSES: Readonly<Record<number, string>> = {
 };
 
 /** A command has no status of HTTP, and its words say how it ended. */
-export function responseText({ answer: { status, words } }: StoryRequest): string {
-  return status === null || words !== String(status) ? (words.split(":")[0] ?? words) : statusText(status);
+export function responseText({ answer: { status, words, failure } }: StoryRequest): string {
+  if (failure && failure.reason !== "killed") return failure.kind === "refused" ? "refused" : "no response";
+  return status === null || words !== String(status) ? words : statusText(status);
 }
 
 export function statusText(status: number): string {
@@ -47,10 +48,11 @@ const NO_RESPONSE: Readonly<Record<string, string>> = {
 };
 
 /** The text below the response: how long it took, or why there is none. */
-export function responseDetail({ answer: { status, words }, invokedAt, completedAt }: StoryRequest): string {
+export function responseDetail({ answer: { failure }, invokedAt, completedAt }: StoryRequest): string {
   const after = completedAt === null ? "" : `after ${durationText(completedAt - invokedAt)}`;
-  if (status !== null) return after;
-  const reason = words.split(": ")[1] ?? "";
+  if (failure === undefined || failure.reason === "killed") return after;
+  // The error of a connection may go on with details.
+  const [reason = ""] = failure.reason.split(": ");
   return `${NO_RESPONSE[reason] ?? reason} ${after}`.trim();
 }
 
