@@ -46,3 +46,8 @@ export function senseOfColumn(column: string): "bookkeeping" | "quantity" | "non
   if (BOOKKEEPING_COLUMN.test(name)) return "bookkeeping";
   return QUANTITY_COLUMN.test(name) ? "quantity" : "none";
 }
+
+/** Each try of a request may rightly add to such a table. */
+export function isRecordTable(table: string): boolean {
+  return ["keys", "log", "housekeeping"].includes(senseOfTable(table)) || /webhook_?(event|receipt)|processed/i.test(table);
+}

@@ -1,5 +1,5 @@
 /** Which sums stand for effects. Each try may add to a log, a cache, or a record of keys. */
-import { senseOfColumn, senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../judge/footprints/usual-names.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
@@ -23,9 +23,7 @@ export function isEffect(site: Site, { file: { tables }, changes, steps }: Known
   if (kind === "amount" && sense !== "quantity" && !isMoved) return tables?.count?.includes(site.name) ?? false;
   if (isNamedIn(tables?.count, site)) return true;
   if (own.some(({ expires }) => expires) || steps.some((step) => isOfEachTry(step, place))) return false;
-  const isRecord =
-    ["keys", "log", "housekeeping"].includes(senseOfTable(place)) || /webhook_?(event|receipt)|processed/i.test(place);
-  return !isRecord || (kind === "amount" && sense === "quantity");
+  return !isRecordTable(place) || (kind === "amount" && sense === "quantity");
 }
 
 export function isNamedIn(names: readonly string[] | undefined, { place, column }: Site): boolean {

@@ -16,6 +16,7 @@ import { Books } from "./books.ts";
 import type { Stop } from "./clean-plays.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
+import { type Extra, extraAt, retryWaitMs, triesIn } from "../traffic/client-habits.ts";
 
 /** Their waits outlast a fault. Each user who gives up makes the sums less exact. */
 const TRIES = 6;
@@ -166,25 +167,23 @@ export class Users implements LoadClients {
   }
 
   /** Each step gets one of each kind at once, so that no luck decides a short load. */
-  #extraFor(step: JourneyStep): "duplicate" | "retry" | null {
-    const { duplicates, retries } = this.#parts.mix;
+  #extraFor(step: JourneyStep): Extra {
+    const { mix, random } = this.#parts;
     const turn = this.#turns.get(step) ?? 0;
     this.#turns.set(step, turn + 1);
-    const draw = [0, duplicates][turn] ?? this.#parts.random.next() * 100;
-    return draw < duplicates ? "duplicate" : draw < duplicates + retries ? "retry" : null;
+    return extraAt([0, mix.duplicates][turn] ?? random.next() * 100, mix);
   }
 
   async #untilFinal(step: JourneyStep, visit: Visit): Promise<Answer> {
     const { random, stop } = this.#parts;
-    // Retries would keep the queue of a recovering service full.
-    const tries = visit.tally === null || visit.tally.kind === "recovery" ? 1 : TRIES;
+    const tries = triesIn(visit.tally, TRIES);
     for (let count = 1; ; count += 1) {
       const answer = await this.#send(step, visit, count - 1);
       const isBusy = step.hasKey && answer.is === "refused" && visit.sent > 1 && BUSY.includes(statusOf(answer));
       const mayRetry = step.isOnce || isRead(step) || !visit.hasReached;
       if ((answer.is !== "unknown" && !isBusy) || !mayRetry || count === tries || visit.isDone) return answer;
-      const waitMs = Math.max(BACKOFF_MS * 2 ** (count - 1) * (1 - random.next() / 2), retryAfterMs(answer.outcome));
-      if (waitMs > RETRY_AFTER_MS_MAX) return answer;
+      const waitMs = retryWaitMs(count, answer.outcome, random);
+      if (waitMs === null) return answer;
       await sleep(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
       if (stop.signal.aborted || visit.isDone) return answer;
     }

@@ -16,15 +16,12 @@ import type { MixedOperation } from "./operation-mix.ts";
 import type { Transport } from "./transport.ts";
 import { Turns } from "./turns.ts";
 import { UnresolvedKeys } from "./unresolved-keys.ts";
+import { extraAt, retryWaitMs, triesIn } from "./client-habits.ts";
 
 /** One request and two retries, as in Stripe's libraries. */
 const TRIES = 3;
-/** The wait before the first retry. It doubles, and half of it is random. */
-export const BACKOFF_MS = 200;
 /** A late retry or a mismatch follows the success after a time up to this. */
 const LATE_MS_MAX = 1_000;
-/** A client that is told to wait for longer gives up. */
-export const RETRY_AFTER_MS_MAX = 5_000;
 /** The mock may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
 const PAYABLE_MICROS = 100_000_000;
 
@@ -126,20 +123,19 @@ export class Clients {
   }
 
   async #sendMix(operation: Operation, transport: Transport, dueAt: Micros | undefined): Promise<void> {
-    const { duplicates, retries, mismatches } = this.#plan.mix;
-    const draw = this.#kinds.next() * 100;
+    const extra = extraAt(this.#kinds.next() * 100, this.#plan.mix);
     const first = this.#untilFinal(operation, transport, dueAt);
     const { followUps } = operation;
     // Only an operation that is sent twice gets its follow-ups twice. The judge takes any other one as a clean sample.
-    if (draw < duplicates) {
+    if (extra === "duplicate") {
       await Promise.all([first, this.#untilFinal(operation, transport, dueAt), followUps?.race()]);
       await followUps?.send(true);
       return;
     }
     await first;
     if (followUps !== null) await followUps.send();
-    if (!operation.hasSucceeded || draw >= duplicates + retries + mismatches) return;
-    const kind = draw < duplicates + retries ? "plain" : "mismatch";
+    if (!operation.hasSucceeded || extra === null) return;
+    const kind = extra === "retry" ? "plain" : "mismatch";
     if (kind === "mismatch" && !operation.canMismatch) return;
     if (!(await this.#wait(operation, this.#waits.next() * this.#lateMsMax(operation)))) return;
     await operation.send(transport, kind);
@@ -153,14 +149,12 @@ export class Clients {
   }
 
   async #untilFinal(operation: Operation, transport: Transport, dueAt: Micros | undefined): Promise<void> {
-    // Retries would keep the queue of a recovering service full.
-    const tries = operation.step?.kind === "recovery" ? 1 : TRIES;
+    const tries = triesIn(operation.step, TRIES);
     for (let count = 1; ; count += 1) {
       const { outcome, result } = await operation.send(transport, "plain", count === 1 ? dueAt : undefined);
       if (result === "success" || result === "refused") return;
-      const backoffMs = BACKOFF_MS * 2 ** (count - 1) * (1 - this.#waits.next() / 2);
-      const waitMs = Math.max(backoffMs, retryAfterMs(outcome));
-      const retries = count < tries && waitMs <= RETRY_AFTER_MS_MAX && (await this.#wait(operation, waitMs));
+      const waitMs = retryWaitMs(count, outcome, this.#waits);
+      const retries = count < tries && waitMs !== null && (await this.#wait(operation, waitMs));
       if (operation.hasSucceeded) return;
       if (retries) continue;
       this.#unresolved.add(operation, result);
