@@ -1,4 +1,4 @@
-/** Checks every invariant on the history of every scenario, and combines the results by a fixed table. */
+/** Judges every scenario, and combines the results into the verdict of the run by a fixed table. */
 
 import { counted } from "../core/counted.ts";
 import { announceVerdict } from "../core/verdict-channel.ts";
@@ -49,50 +49,11 @@ import { concludeSearch } from "./search.ts";
 import { withTrials } from "./trials/minimised.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
 import { openRepeatsIn } from "./work-questions.ts";
+import { weight } from "./finding.ts";
+import { judgeScenario, type OnShare, type ScenarioVerdict } from "./scenario-verdict.ts";
 
-/** One invariant's verdict on one scenario. */
-export interface Finding {
-  readonly invariant: Invariant;
-  readonly history: History;
-  readonly level: Level;
-  readonly verdict: Verdict;
-  /** Violations that the publisher documents, taken out of the verdict. */
-  readonly limited: readonly Limited[];
-}
 
-/** A violation, and the limit in the target file that covers it. */
-export interface Limited {
-  readonly violation: Violation;
-  readonly limit: Limit;
-}
 
-export interface ScenarioVerdict {
-  readonly history: History;
-  readonly result: Result;
-  /** Why it is not a pass, apart from the violations. */
-  readonly reasons: readonly string[];
-  /** What could decide it. Left out unless it is inconclusive and each reason has a remedy. */
-  readonly repeat?: Repeat | undefined;
-  /** Why none of the scenario's own invariants could be checked, if the target file explains that. Otherwise null. */
-  readonly excuse: string | null;
-  /** Facts for the reader that do not change the verdict. */
-  readonly notes: readonly string[];
-  /** The notes about keys that were still in progress when their clients stopped. */
-  readonly abandoned: readonly string[];
-  /** How many server errors and timeouts each explanation excused. */
-  readonly excused: ReadonlyMap<Excuse, number>;
-  readonly findings: readonly Finding[];
-  /** Harm that only writes without proof show. */
-  readonly doubts: readonly Doubt[];
-  /** How many operations lack work that may still come back. */
-  readonly awaitedWork?: number;
-  /** The calls that a job repeated after a fault, if only the owner knows whether it may. */
-  readonly openRepeats?: readonly Route[];
-  /** Null: it was skipped. */
-  readonly reconciliation: Reconciliation | null;
-  /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
-  readonly tellsReplays: boolean | null;
-}
 
 export interface InvariantVerdict {
   readonly invariant: Invariant;
@@ -115,7 +76,6 @@ export interface Judgement {
   readonly unproved?: readonly Question[];
 }
 
-type OnShare = (share: number) => void;
 
 /** `onShare` hears how much is done, from 0 to 1. */
 export function judge(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
@@ -164,195 +124,16 @@ export function judgeScenarios(
   return exhaustion.size === 0 ? verdicts : scenarios.map(judgeOne);
 }
 
-/** A target without its database cannot keep any promise. Its violations then come from the test environment. */
-const ENVIRONMENT_LOST: Verdict = {
-  result: "inconclusive",
-  reason:
-    "the test environment lost one of its components during this scenario, which may " +
-    "have caused what looks like a violation",
-};
 
-function judgeScenario(
-  history: History,
-  invariants: readonly Invariant[],
-  { lostAt, failedRestarts = [] }: RunHistory,
-  exhaustion: Exhaustion,
-  onShare: OnShare,
-): ScenarioVerdict {
-  const { scenario } = history;
-  if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
-  const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
-  const checked = invariantsFor(history, invariantsOfRun(history.run, invariants)).map(
-    (invariant, index, all): Finding => {
-      onShare(index / all.length);
-      const level = history.contract.levels[invariant.id] ?? invariant.level;
-      const found = withoutExhaustion(
-        history,
-        exhaustion,
-        withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
-      );
-      if (isOutlived && found.result === "fail")
-        return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
-      const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
-      return { invariant, history, level, ...withoutLimits(history, standing) };
-    },
-  );
-  const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
-  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))
-    return skipped(history, scenario.skipped ?? "");
-  const abandoned = abandonedNotes(history);
-  const reconciled = reconcileSafely(history, findings);
-  const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
-  const impossible = impossibility(history);
-  const found: readonly Reason[] = [
-    ...exhaustionReasons(history, exhaustion).map((text) => ({ text })),
-    ...scenarioReasons(history),
-    ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, findings) : []),
-    ...inconclusiveReasons(findings),
-    ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
-    ...unresolvedReasons(history, reconciliation),
-    ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
-  ];
-  const reasons = withRateLimit(history, found.length > 0 ? found : nothingTestedReasons(history));
-  const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
-  const untested = impossible ?? untestedOrder(history);
-  const isSkipped = result === "pass" && untested !== null;
-  return {
-    history,
-    result: isSkipped ? "skip" : result,
-    reasons: isSkipped ? [untested] : reasonTexts(history, reasons),
-    repeat: result === "inconclusive" ? repeatFor(history, reasons, reconciliation) : undefined,
-    excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
-    notes: [
-      ...refusalNotes(history),
-      ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
-      ...forestalledNotes(history),
-      ...(isSkipped ? [] : absentFaultNotes(history).map((note) => `${scenario.id}: ${note}`)),
-      ...endedNotes(history),
-      ...refundNotes(history),
-      ...lockAdvice(history),
-    ],
-    abandoned,
-    excused: excusedCounts(history),
-    findings,
-    doubts: reconciled instanceof Error ? [] : doubtsIn(history),
-    awaitedWork: reconciled instanceof Error ? 0 : awaitedWorkIn(history),
-    openRepeats: reconciled instanceof Error ? [] : openRepeatsIn(history),
-    reconciliation,
-    tellsReplays: history.related === undefined ? tellsReplays(history) : null,
-  };
-}
 
-function skipped(history: History, reason: string): ScenarioVerdict {
-  return {
-    history,
-    result: history.scenario.isLacking ? "inconclusive" : "skip",
-    reasons: [reason],
-    excuse: null,
-    notes: [],
-    abandoned: [],
-    excused: new Map(),
-    findings: [],
-    doubts: [],
-    reconciliation: null,
-    tellsReplays: null,
-  };
-}
 
-/**
- * After a fault, the retries that the budget prevented could have repaired anything but a second effect. `--bail` has
- * its failure, so it takes no such risk without a fault either. A trial on a checkpoint is recorded only when it has ended.
- */
-function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
-  return (
-    verdict.result === "fail" &&
-    (history.related?.some(isRestored) ||
-      (history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
-      verdict.violations.some(({ harm }) => harm === "twice"))
-  );
-}
 
-/** Notes faults that missed their phase because the target's reconciler finished the operation first. */
-function forestalledNotes({ scenario, forestalledFaults }: History): readonly string[] {
-  // A job that goes another way leaves nothing to do. If most do, the scenario is inconclusive.
-  const [first, ...others] = forestalledFaults.filter(({ fault }) => !isWorkFault(fault));
-  if (first === undefined) return [];
-  const why = "the service's own background recovery finished the operation first";
-  return [
-    `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first.words}`,
-  ];
-}
 
-/**
- * Only a broken `must` fails a run; a deviation from a `should` is reported and passes. Harm is a `must`, unless the
- * contract gives the invariant another level itself.
- */
-export function weight({ verdict, level, invariant, history }: Finding): Result {
-  if (verdict.result !== "fail" || level === "must") return verdict.result;
-  const isLowered = history.contract.levels[invariant.id] !== undefined;
-  return !isLowered && verdict.violations.some(({ harm }) => harm !== undefined) ? "fail" : "pass";
-}
 
-/** Removes the violations that a documented limit covers. Each limit applies only in its own situation. */
-function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdict" | "limited"> {
-  const { limits = [] } = history.run;
-  if (verdict.result !== "fail" || limits.length === 0) return { verdict, limited: [] };
-  const limited: Limited[] = [];
-  const left: Violation[] = [];
-  for (const violation of verdict.violations) {
-    const limit = limits.find(
-      ({ harm, when }) => harm === violation.harm && situationsOf(history, violation).includes(when),
-    );
-    if (limit === undefined) left.push(violation);
-    else limited.push({ violation, limit });
-  }
-  return { verdict: verdictOf(verdict.checked, left, ""), limited };
-}
 
-/** An error in the reconciliation proves nothing about the target. */
-function reconcileSafely(history: History, findings: readonly Finding[]): Reconciliation | Error {
-  const violations = findings.flatMap(({ verdict, limited }) => [
-    ...(verdict.result === "fail" ? verdict.violations : []),
-    ...limited.map(({ violation }) => violation),
-  ]);
-  try {
-    return reconcile(history, violations);
-  } catch (error) {
-    return error instanceof Error ? error : new Error(String(error));
-  }
-}
 
-/** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
-function notExercised(history: History, findings: readonly Finding[]): Reason[] {
-  // After a failed read there may be no writing call. Other invariants say whether the work was done.
-  const exercises = history.scenario.exercises.filter(
-    (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
-  );
-  return findings.flatMap(({ invariant, verdict }): Reason[] =>
-    verdict.result === "skip" && exercises.includes(invariant.id) && !verdict.excused
-      ? [
-          {
-            text: `this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`,
-            remedy: "run-again",
-          },
-        ]
-      : [],
-  );
-}
 
-function excuseOf({ scenario }: History, findings: readonly Finding[]): string | null {
-  const exercised = findings.filter(({ invariant }) => scenario.exercises.includes(invariant.id));
-  const excuses = exercised.flatMap(({ verdict }) =>
-    verdict.result === "skip" && verdict.excused ? [verdict.reason] : [],
-  );
-  return excuses.length === exercised.length ? (excuses[0] ?? null) : null;
-}
 
-function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
-  return findings.flatMap(({ invariant, verdict }) =>
-    verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
-  );
-}
 
 export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): InvariantVerdict {
   const findings = scenarios.flatMap(({ findings }) => findings.filter((finding) => finding.invariant === invariant));

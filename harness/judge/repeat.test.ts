@@ -7,7 +7,8 @@ import { historyOf } from "../recording/history-builder.ts";
 import { atMostOneEffect } from "./invariants/at-most-one-effect.ts";
 import { duplicatesCauseNoServerError } from "./invariants/duplicates-cause-no-server-error.ts";
 import { everyKeyResolves } from "./invariants/every-key-resolves.ts";
-import { judge, type ScenarioVerdict } from "./judge.ts";
+import { judge } from "./judge.ts";
+import { type ScenarioVerdict } from "./scenario-verdict.ts";
 
 const TIMEOUT: Outcome = { kind: "indeterminate", reason: "timeout" };
 const scenario = new HistorySketch().build().scenario.id;

@@ -8,38 +8,22 @@ import type { LoadOptions } from "../public-types.ts";
 import { isText } from "./checked-arguments.ts";
 import { arrayOf, BASELINE, checkedBy, RUN_RULES, type Rule, wholeNumber } from "./checked-options.ts";
 
-const {
-  signal,
-  onProgress,
-  cwd,
-  reportDir,
-  database,
-  toxiproxy,
-  skipAddressCheck,
-  shard,
-  runName,
-  seed,
-  allowHost,
-  timeoutMs,
-} = RUN_RULES;
 const rate = z.number().min(0).max(RATE_MAX);
 const percent = z.number().min(0).max(100).exactOptional();
 
 const RULES: Record<keyof LoadOptions, Rule> = {
-  ...{
-    signal,
-    onProgress,
-    cwd,
-    reportDir,
-    database,
-    toxiproxy,
-    skipAddressCheck,
-    shard,
-    runName,
-    seed,
-    allowHost,
-    timeoutMs,
-  },
+    signal: RUN_RULES.signal,
+    onProgress: RUN_RULES.onProgress,
+    cwd: RUN_RULES.cwd,
+    reportDir: RUN_RULES.reportDir,
+    database: RUN_RULES.database,
+    toxiproxy: RUN_RULES.toxiproxy,
+    skipAddressCheck: RUN_RULES.skipAddressCheck,
+    shard: RUN_RULES.shard,
+    runName: RUN_RULES.runName,
+    seed: RUN_RULES.seed,
+    allowHost: RUN_RULES.allowHost,
+    timeoutMs: RUN_RULES.timeoutMs,
   rate: ruleOf(`operations per second, above 0 and up to ${RATE_MAX}`, rate.positive()),
   stages: ruleOf(
     "an array such as [{ durationMs: 30000, rate: 100 }]",
@@ -59,7 +43,7 @@ const RULES: Record<keyof LoadOptions, Rule> = {
   ),
   pace: ruleOf(PACES.join(" or "), z.enum(PACES)),
   operation: { expected: 'the name of an operation, or a mix such as "order=70,capture=30"', accepts: isText },
-  latenessMs: timeoutMs,
+  latenessMs: RUN_RULES.timeoutMs,
   startAt: ruleOf("a Date, or milliseconds since 1970", z.union([z.date(), z.int().min(1e12).max(1e13)])),
   metricsPort: wholeNumber(1, 65_535),
   keepHistory: ruleOf("true or false", z.boolean()),

@@ -1,5 +1,5 @@
 /** Judges what `explore` has recorded so far, so that it does not search for minutes after it has found a violation. */
-import { weight } from "../../judge/judge.ts";
+import { weight } from "../../judge/finding.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { EarlyStop } from "../../model/run/interleaving.ts";
 import type { Violation } from "../../model/run/invariant.ts";

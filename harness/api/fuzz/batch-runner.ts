@@ -3,7 +3,9 @@
 import { devNull } from "node:os";
 import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
-import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
+import { judgeScenarios } from "../../judge/judge.ts";
+import { type ScenarioVerdict } from "../../judge/scenario-verdict.ts";
+import { weight } from "../../judge/finding.ts";
 import { sequencesBehind } from "../../judge/search.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Batch, Sequence } from "../../model/run/sequence.ts";

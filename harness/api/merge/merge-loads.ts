@@ -91,10 +91,10 @@ function withoutFigures({ settings, startedAt }: ShardMark): LoadReport {
   return conclude(
     {
       format: 1,
-      ...{ target: settings["target"] ?? "unknown", seed: Number(settings["--seed"] ?? 0), version, startedAt },
-      ...{ operation: "unknown", contract: "unknown", command: "", machine: machineFacts() },
-      ...{ ending: "done", endingMessage: null, stillDown: null, generatorFailure: null },
-      ...{ notes: [], steps: [], timeline: [], disruptions: [], violations: [] },
+      target: settings["target"] ?? "unknown", seed: Number(settings["--seed"] ?? 0), version, startedAt,
+      operation: "unknown", contract: "unknown", command: "", machine: machineFacts(),
+      ending: "done", endingMessage: null, stillDown: null, generatorFailure: null,
+      notes: [], steps: [], timeline: [], disruptions: [], violations: [],
       load: { mode: "rate", connections: null, pace: "constant", timeoutMs, mix, lateMicrosMax: latenessMs * 1000 },
       total: new Tally(2).figures(0, 0),
       judged: { operations: 0, duplicated: 0, hasGroundTruth: false, gaps: [] },

@@ -3,7 +3,8 @@
 import { callShares } from "../../judge/evidence/calls/untied-calls.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { oncePerObject } from "../../judge/invariants/once-per-object.ts";
-import { type Finding, judge, weight } from "../../judge/judge.ts";
+import { type Finding, weight } from "../../judge/finding.ts";
+import { judge } from "../../judge/judge.ts";
 import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";

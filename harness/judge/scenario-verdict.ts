@@ -1,0 +1,247 @@
+/** Checks every invariant on the history of one scenario, and says why that does not pass. */
+
+import { counted } from "../core/counted.ts";
+import { announceVerdict } from "../core/verdict-channel.ts";
+import type { Question } from "../model/run/footprint.ts";
+import type { History, RunHistory } from "../model/run/history.ts";
+import {
+  checkSafely,
+  combine,
+  type Invariant,
+  type Level,
+  type Result,
+  type Verdict,
+  type Violation,
+  verdictOf,
+} from "../model/run/invariant.ts";
+import type { Route } from "../model/run/outbound.ts";
+import type { PlaceProof } from "../model/run/proof.ts";
+import { isRestored } from "../model/run/related.ts";
+import type { Reason, Repeat } from "../model/run/repeat.ts";
+import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
+import { isWorkFault } from "../model/run/work.ts";
+import type { Limit } from "../model/target/harm.ts";
+import { invariantsOfRun, untestedOrder } from "./applicable.ts";
+import { hasFailedRead } from "./evidence/calls/failed-read.ts";
+import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
+import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
+import { refusalNotes } from "./evidence/excuses/refusals.ts";
+import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
+import { tellsReplays } from "./evidence/responses/relevance.ts";
+import { situationsOf } from "./evidence/situation.ts";
+import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
+import { despiteFailedRestart } from "./failed-restart.ts";
+import { withFootprints } from "./footprints/footprints.ts";
+import { refundNotes } from "./invariants/failure-is-refunded.ts";
+import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
+import { lockAdvice } from "./ledger/outlasted-lease.ts";
+import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
+import { withoutConsequences } from "./limit-consequences.ts";
+import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
+import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
+import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
+import { withRateLimit } from "./rate-limit.ts";
+import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
+import { reasonTexts, repeatFor } from "./repeat.ts";
+import { clockReason, runReasons } from "./run-reasons.ts";
+import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
+import { concludeSearch } from "./search.ts";
+import { withTrials } from "./trials/minimised.ts";
+import { unlessUnmodelled } from "./undeclared-calls.ts";
+import { openRepeatsIn } from "./work-questions.ts";
+import { type Finding, weight, withoutLimits } from "./finding.ts";
+
+export interface ScenarioVerdict {
+  readonly history: History;
+  readonly result: Result;
+  /** Why it is not a pass, apart from the violations. */
+  readonly reasons: readonly string[];
+  /** What could decide it. Left out unless it is inconclusive and each reason has a remedy. */
+  readonly repeat?: Repeat | undefined;
+  /** Why none of the scenario's own invariants could be checked, if the target file explains that. Otherwise null. */
+  readonly excuse: string | null;
+  /** Facts for the reader that do not change the verdict. */
+  readonly notes: readonly string[];
+  /** The notes about keys that were still in progress when their clients stopped. */
+  readonly abandoned: readonly string[];
+  /** How many server errors and timeouts each explanation excused. */
+  readonly excused: ReadonlyMap<Excuse, number>;
+  readonly findings: readonly Finding[];
+  /** Harm that only writes without proof show. */
+  readonly doubts: readonly Doubt[];
+  /** How many operations lack work that may still come back. */
+  readonly awaitedWork?: number;
+  /** The calls that a job repeated after a fault, if only the owner knows whether it may. */
+  readonly openRepeats?: readonly Route[];
+  /** Null: it was skipped. */
+  readonly reconciliation: Reconciliation | null;
+  /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
+  readonly tellsReplays: boolean | null;
+}
+
+export type OnShare = (share: number) => void;
+
+/** A target without its database cannot keep any promise. Its violations then come from the test environment. */
+const ENVIRONMENT_LOST: Verdict = {
+  result: "inconclusive",
+  reason:
+    "the test environment lost one of its components during this scenario, which may " +
+    "have caused what looks like a violation",
+};
+
+export function judgeScenario(
+  history: History,
+  invariants: readonly Invariant[],
+  { lostAt, failedRestarts = [] }: RunHistory,
+  exhaustion: Exhaustion,
+  onShare: OnShare,
+): ScenarioVerdict {
+  const { scenario } = history;
+  if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
+  const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
+  const checked = invariantsFor(history, invariantsOfRun(history.run, invariants)).map(
+    (invariant, index, all): Finding => {
+      onShare(index / all.length);
+      const level = history.contract.levels[invariant.id] ?? invariant.level;
+      const found = withoutExhaustion(
+        history,
+        exhaustion,
+        withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
+      );
+      if (isOutlived && found.result === "fail")
+        return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
+      const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
+      return { invariant, history, level, ...withoutLimits(history, standing) };
+    },
+  );
+  const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
+  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))
+    return skipped(history, scenario.skipped ?? "");
+  const abandoned = abandonedNotes(history);
+  const reconciled = reconcileSafely(history, findings);
+  const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
+  const impossible = impossibility(history);
+  const found: readonly Reason[] = [
+    ...exhaustionReasons(history, exhaustion).map((text) => ({ text })),
+    ...scenarioReasons(history),
+    ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, findings) : []),
+    ...inconclusiveReasons(findings),
+    ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
+    ...unresolvedReasons(history, reconciliation),
+    ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
+  ];
+  const reasons = withRateLimit(history, found.length > 0 ? found : nothingTestedReasons(history));
+  const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
+  const untested = impossible ?? untestedOrder(history);
+  const isSkipped = result === "pass" && untested !== null;
+  return {
+    history,
+    result: isSkipped ? "skip" : result,
+    reasons: isSkipped ? [untested] : reasonTexts(history, reasons),
+    repeat: result === "inconclusive" ? repeatFor(history, reasons, reconciliation) : undefined,
+    excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
+    notes: [
+      ...refusalNotes(history),
+      ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
+      ...forestalledNotes(history),
+      ...(isSkipped ? [] : absentFaultNotes(history).map((note) => `${scenario.id}: ${note}`)),
+      ...endedNotes(history),
+      ...refundNotes(history),
+      ...lockAdvice(history),
+    ],
+    abandoned,
+    excused: excusedCounts(history),
+    findings,
+    doubts: reconciled instanceof Error ? [] : doubtsIn(history),
+    awaitedWork: reconciled instanceof Error ? 0 : awaitedWorkIn(history),
+    openRepeats: reconciled instanceof Error ? [] : openRepeatsIn(history),
+    reconciliation,
+    tellsReplays: history.related === undefined ? tellsReplays(history) : null,
+  };
+}
+
+function skipped(history: History, reason: string): ScenarioVerdict {
+  return {
+    history,
+    result: history.scenario.isLacking ? "inconclusive" : "skip",
+    reasons: [reason],
+    excuse: null,
+    notes: [],
+    abandoned: [],
+    excused: new Map(),
+    findings: [],
+    doubts: [],
+    reconciliation: null,
+    tellsReplays: null,
+  };
+}
+
+/**
+ * After a fault, the retries that the budget prevented could have repaired anything but a second effect. `--bail` has
+ * its failure, so it takes no such risk without a fault either. A trial on a checkpoint is recorded only when it has ended.
+ */
+function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
+  return (
+    verdict.result === "fail" &&
+    (history.related?.some(isRestored) ||
+      (history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
+      verdict.violations.some(({ harm }) => harm === "twice"))
+  );
+}
+
+/** Notes faults that missed their phase because the target's reconciler finished the operation first. */
+function forestalledNotes({ scenario, forestalledFaults }: History): readonly string[] {
+  // A job that goes another way leaves nothing to do. If most do, the scenario is inconclusive.
+  const [first, ...others] = forestalledFaults.filter(({ fault }) => !isWorkFault(fault));
+  if (first === undefined) return [];
+  const why = "the service's own background recovery finished the operation first";
+  return [
+    `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first.words}`,
+  ];
+}
+
+/** An error in the reconciliation proves nothing about the target. */
+function reconcileSafely(history: History, findings: readonly Finding[]): Reconciliation | Error {
+  const violations = findings.flatMap(({ verdict, limited }) => [
+    ...(verdict.result === "fail" ? verdict.violations : []),
+    ...limited.map(({ violation }) => violation),
+  ]);
+  try {
+    return reconcile(history, violations);
+  } catch (error) {
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+/** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
+function notExercised(history: History, findings: readonly Finding[]): Reason[] {
+  // After a failed read there may be no writing call. Other invariants say whether the work was done.
+  const exercises = history.scenario.exercises.filter(
+    (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
+  );
+  return findings.flatMap(({ invariant, verdict }): Reason[] =>
+    verdict.result === "skip" && exercises.includes(invariant.id) && !verdict.excused
+      ? [
+          {
+            text: `this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`,
+            remedy: "run-again",
+          },
+        ]
+      : [],
+  );
+}
+
+function excuseOf({ scenario }: History, findings: readonly Finding[]): string | null {
+  const exercised = findings.filter(({ invariant }) => scenario.exercises.includes(invariant.id));
+  const excuses = exercised.flatMap(({ verdict }) =>
+    verdict.result === "skip" && verdict.excused ? [verdict.reason] : [],
+  );
+  return excuses.length === exercised.length ? (excuses[0] ?? null) : null;
+}
+
+function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
+  return findings.flatMap(({ invariant, verdict }) =>
+    verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
+  );
+}
+
