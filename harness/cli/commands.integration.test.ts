@@ -20,7 +20,7 @@ afterAll(() => rm(directory, { recursive: true, force: true }));
 test("a run of the reference passes, with progress on stderr and the summary last on stdout", () => {
   expect(ran.code).toBe(0);
   expect(ran.stderr).toContain("[1/2]");
-  expect(ran.stdout).toMatch(/PASS {2}\d+ invariants hold, 0 violated/);
+  expect(ran.stdout).toMatch(/PASS {2}\d+ checks hold, 0 violated/);
   expect(ran.stdout.trimEnd().split("\n").slice(-2).join("\n")).toMatch(/^reports in .*\nPASS /);
 });
 
@@ -174,7 +174,7 @@ test("the verdict is printed even if the reports cannot be written", async () =>
   const { code, stdout, stderr } = await idemproof([
     ...["check", join(directory, "run", "history.ndjson"), "--report-dir", full],
   ]);
-  expect(stdout).toMatch(/\nERROR .* invariants? hold.*\n$/);
+  expect(stdout).toMatch(/\nERROR .* checks? hold.*\n$/);
   expect(stderr).toContain(`the reports cannot be written to ${full}`);
   expect(code).toBe(2);
 });

@@ -113,7 +113,7 @@ describe("a scenario must have looked at what it exercises", () => {
     const judgement = judgeSketch([fixed(verdicts.skip), other], exercising());
     expect(judgement.result).toBe("inconclusive");
     expect(judgement.scenarios[0]?.reasons).toEqual([
-      "this scenario should test fixed, but there was nothing to check: nothing to look at",
+      "the check fixed could not run: nothing to look at",
     ]);
   });
 

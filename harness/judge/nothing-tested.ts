@@ -1,4 +1,4 @@
-/** A scenario that never got the target into its situation is no pass, even if every invariant holds. */
+/** A scenario that never got the target into its situation is no pass, even if every check holds. */
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";

@@ -32,7 +32,7 @@ function lastingReasons(history: History): readonly string[] {
   const lost = credentialsLostAt(history);
   if (lost !== null) {
     reasons.push(
-      `the credentials of ${lost.caller} stopped working at ${(lost.at / 1_000_000).toFixed(1)} s: every later request got 401. Give the caller credentials that outlive the run`,
+      `the credentials of ${lost.caller} stopped working at ${(lost.at / 1_000_000).toFixed(1)} s: every later request got 401. Give the user credentials that outlive the run`,
     );
   }
   return [...reasons, ...unfollowedReasons(history)];

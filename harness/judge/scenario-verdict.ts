@@ -223,7 +223,7 @@ function notExercised(history: History, findings: readonly Finding[]): Reason[] 
     verdict.result === "skip" && exercises.includes(invariant.id) && !verdict.excused
       ? [
           {
-            text: `this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`,
+            text: `the check ${invariant.id} could not run: ${verdict.reason}`,
             remedy: "run-again",
           },
         ]

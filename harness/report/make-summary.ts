@@ -124,7 +124,7 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
   return ofRetries.state === "held" &&
     !differs &&
     !seen.found.some(({ violation }) => violation.kind === "several-results")
-    ? { state: "partial", reason: "for retries; other callers and payloads not checked" }
+    ? { state: "partial", reason: "for retries; other users and payloads not checked" }
     : clean;
 }
 
@@ -141,7 +141,7 @@ function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot, unknownJ
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
   // Earlier releases counted some keys as harmed without a violation.
   if (keys > 0)
-    return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no invariant failed" };
+    return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no check failed" };
   if (harm === "lost" && unknownJob !== undefined) return { state: "inconclusive", reason: unknownJob };
   const [unresolved] = report.reconciliation.unresolved;
   if (unresolved !== undefined)

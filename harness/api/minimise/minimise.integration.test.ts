@@ -132,7 +132,7 @@ test("two defects are two causes, each with its own recipe", async () => {
   const { report } = await runAgainst({ races: true, ignoresCaller: true }, scenarios);
   expect(report.causes?.map(({ repair, recipe }) => [repair, recipe?.words])).toEqual([
     ["atomic-claim", ["send A twice at once"]],
-    ["scope-by-caller", ["send A", "send B with the key of A and another caller (bob)"]],
+    ["scope-by-caller", ["send A", "send B with the key of A and another user (bob)"]],
   ]);
 });
 

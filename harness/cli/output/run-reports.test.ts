@@ -22,10 +22,10 @@ test("a pass shows each route and its report, and --verbose has the lists and th
       .split("\n")
       .filter((line) => !line.startsWith("  ✓")).length,
   ).toBeLessThanOrEqual(10);
-  expect(stdout).toMatch(/\nreport: out\/report.html\nPASS {2}\d+ invariants hold, .* s\n$/);
-  expect(stdout).not.toContain("\nInvariants\n");
+  expect(stdout).toMatch(/\nreport: out\/report.html\nPASS {2}\d+ checks hold, .* s\n$/);
+  expect(stdout).not.toContain("\nChecks\n");
   const verbose = await check("pass", "--verbose");
-  expect(verbose.stdout).toContain("\nInvariants\n");
+  expect(verbose.stdout).toContain("\nChecks\n");
   const withoutTime = (text: string) =>
     text
       .split("\n")

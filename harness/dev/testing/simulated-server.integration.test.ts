@@ -142,8 +142,8 @@ const NEVER_OVERLAPPED = /never overlapped, even after repeats$/;
 const NO_RESPONSE = /got no response, and no active fault explains it/;
 /** A pause can hold a request for longer than a short retention. */
 const RETRIED_TOO_LATE = /came after the retention of \d+ ms, when a second effect is allowed/;
-const NOTHING_CHECKED = /but there was nothing to check/;
-const NOTHING_REJECTED = /^this scenario should test original-survives-rejection, but there was nothing to check/;
+const NOTHING_CHECKED = /the check \S+ could not run/;
+const NOTHING_REJECTED = /^the check original-survives-rejection could not run/;
 
 test("a correct server is never accused", () => {
   fc.assert(

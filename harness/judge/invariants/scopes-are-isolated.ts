@@ -66,7 +66,7 @@ export const scopesAreIsolated = {
     if (checked === 0 && tried.length > 0 && tried.every((dimension) => scope[dimension] === "undocumented")) {
       return undocumented(`the scope of a key (${tried.join(", ")})`);
     }
-    return verdictOf(checked, violations, "no key was used again with another caller, endpoint or query");
+    return verdictOf(checked, violations, "no key was used again with another user, endpoint or query");
   },
 } as const satisfies Invariant;
 

@@ -123,7 +123,7 @@ test.each(Object.keys(CAUSES))("no format speaks of a client's key or of a contr
 test("a pass has no row for the harms of keys, and names the checks that it could add", async () => {
   const { brief } = await judged("guarded");
   expect(brief).not.toContain("not checked");
-  expect(brief).toMatch(/not tested: .* rules: .*\n.* race: .*\n.* idemproof load .*\nPASS {2}1 invariant holds,/);
+  expect(brief).toMatch(/not tested: .* rules: .*\n.* race: .*\n.* idemproof load .*\nPASS {2}1 check holds,/);
 });
 
 test('an untrue "done" cannot be permitted by ignoring a column', async () => {

@@ -188,7 +188,7 @@ class Words {
     const owner = this.#sent.find((one) => plannedKey(one) === key);
     const other = owner ?? this.#sent[0];
     const differences = [
-      ...(other && other.caller !== attempt.caller ? [`another caller (${attempt.caller})`] : []),
+      ...(other && other.caller !== attempt.caller ? [`another user (${attempt.caller})`] : []),
       ...(other && other.endpoint !== attempt.endpoint ? [`another operation (${attempt.endpoint})`] : []),
       ...(attempt.onOtherResource ? ["another resource"] : []),
     ];

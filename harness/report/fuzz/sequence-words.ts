@@ -45,7 +45,7 @@ export function sequenceWords(
   const variants = {
     plain: "",
     "other-payload": " and another payload",
-    "other-caller": ` as another caller (${callers[1]})`,
+    "other-caller": ` as another user (${callers[1]})`,
     invalid: " and an invalid payload",
   };
   const words = ({ key, variant, replica }: SequenceRequest): string =>

@@ -158,7 +158,7 @@ export function sharedLookup({ deeds, witnesses, isOfKey, labelOf }: Case): read
   const [one, other] = [witnesses[0], witnesses.at(-1)];
   if (one === undefined || other === undefined) return [];
   const differences = [
-    ...(one.attempt.caller === other.attempt.caller ? [] : ["caller"]),
+    ...(one.attempt.caller === other.attempt.caller ? [] : ["user"]),
     ...(one.attempt.key === other.attempt.key ? [] : ["key"]),
     ...(one.attempt.request.path === other.attempt.request.path ? [] : ["path"]),
     ...(one.attempt.fingerprint === other.attempt.fingerprint ? [] : ["payload"]),

@@ -41,7 +41,7 @@ export function knownLines({ known, verdict, scenarios }: Report): readonly stri
 }
 
 const PERHAPS_KNOWN =
-  "the known reports have these invariants in other scenarios. If it is the same defect, add this report.json with a second --known";
+  "the known reports have these checks in other scenarios. If it is the same defect, add this report.json with a second --known";
 
 /** A race does not show in the same scenarios each time. */
 function isKnownElsewhere(known: Known, scenarios: Report["scenarios"]): boolean {

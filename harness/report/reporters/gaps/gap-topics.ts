@@ -112,7 +112,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
       seesStatements(evidence) || usesOtherDatabase(evidence) ? { rank: RANKS.optional } : undefined,
   },
   "one-caller": {
-    topic: "one key from two callers",
+    topic: "one key from two users",
     fix: "callers: { alice: { headers: … }, bob: { headers: … } }",
     entry: "callers",
     rank: RANKS.likely,

@@ -35,13 +35,13 @@ test("what the run saw decides the order of at most three steps", () => {
   const kinds = ["no-calls", "one-caller", "no-outcome", "one-replica", "no-setup"] as const;
   expect(topicsOf(skipping(kinds))).toEqual([
     "races between replicas",
-    "one key from two callers",
+    "one key from two users",
     "a used key with another payload",
   ]);
   expect(topicsOf(skipping(kinds, ["payments", "refunds"]))).toEqual([
     "operations on something that exists, which the name refunds suggests",
     "races between replicas",
-    "one key from two callers",
+    "one key from two users",
   ]);
 });
 

@@ -35,8 +35,8 @@ export function clientPage(given: Report): string {
           <h2>What was checked</h2>
           {causes.length > 0 && remarks}
           <Table
-            label="Invariants"
-            head={["Invariant", "Verdict", "What must hold", "Remark"]}
+            label="Checks"
+            head={["Check", "Verdict", "What must hold", "Remark"]}
             rows={report.invariants.map((one) => [
               one.id,
               one.verdict,

@@ -146,7 +146,7 @@ function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Stor
 }
 
 function otherScope({ harm }: ReportedViolation, { requests }: Story): string {
-  const scope = new Set(requests.map(({ caller }) => caller)).size > 1 ? "caller" : "URL";
+  const scope = new Set(requests.map(({ caller }) => caller)).size > 1 ? "user" : "URL";
   return harm === undefined
     ? `A key that another ${scope} had used was not treated as promised`
     : `A request got the response for another ${scope}`;

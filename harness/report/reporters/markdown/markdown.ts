@@ -51,7 +51,7 @@ export function markdownReport(given: Report): string {
     ...textsFromParts(report, (part) => race(part.race)).flatMap((line) => [cell(line), ""]),
     ...keys(report),
     ...gaps(report),
-    "| Invariant | Verdict | Checked | |",
+    "| Check | Verdict | Checked | |",
     "| --- | --- | ---: | --- |",
     ...report.invariants.map(
       ({ id, verdict, checked, level, ...rest }) =>

@@ -65,7 +65,7 @@ test("an inconclusive run gives its reason right above the summary, even if no i
     expect(print(report, OPTIONS).trimEnd().split("\n").slice(-2)).toEqual([
       "inconclusive because 1 scenario is inconclusive: race: no burst overlapped",
       expect.stringMatching(
-        /^INCONCLUSIVE {2}\d+ invariants hold, 0 violated, \d+ skipped; 1 of \d+ scenarios inconclusive/,
+        /^INCONCLUSIVE {2}\d+ checks hold, 0 violated, \d+ skipped; 1 of \d+ scenarios inconclusive/,
       ),
     ]);
   }

@@ -82,7 +82,7 @@ export function secretLines(report: Report, { callerHeaders }: CauseOptions, col
   );
   if (variables.length === 0) return [];
   return [
-    colors.dim(`The curl commands take the callers' secrets from these environment variables: ${variables.join(", ")}`),
+    colors.dim(`The curl commands take the users' secrets from these environment variables: ${variables.join(", ")}`),
     "",
   ];
 }

@@ -63,7 +63,7 @@ export function inconclusiveReason(report: Report, result: Verdict): readonly st
   const [reason] = gapsOf(report).inconclusive;
   if (result !== "inconclusive" || report.reasons.length > 0 || reason === undefined) return [];
   const count = report.scenarios.filter(({ verdict }) => verdict === "inconclusive").length;
-  if (count === 0) return [`an invariant is inconclusive: ${reason}`];
+  if (count === 0) return [`a check is inconclusive: ${reason}`];
   return [`${counted(count, "scenario")} ${count === 1 ? "is inconclusive:" : "are inconclusive, such as"} ${reason}`];
 }
 
@@ -91,7 +91,7 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
   // A scenario or the run itself can be inconclusive while no invariant is.
   const isElsewhere = result === "inconclusive" && count("inconclusive") === 0;
   const undecided = isElsewhere ? "" : `, ${count("inconclusive")} inconclusive`;
-  const held = count("pass") === 1 ? "1 invariant holds" : `${count("pass")} invariants hold`;
+  const held = count("pass") === 1 ? "1 check holds" : `${count("pass")} checks hold`;
   const counts = `${held}, ${violated} violated${advice}${undecided}, ${count("skip")} skipped`;
   const open = (["inconclusive", "skip"] as const).flatMap((verdict) => {
     const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;

@@ -104,7 +104,7 @@ function invariants(report: Report, colors: Colors): string[] {
           : (reasons[0] ?? "");
     return `  ${mark(stateOf(report, verdict, "invariant", id), colors)} ${id.padEnd(width(report.invariants))}  ${colors.dim(why)}`;
   });
-  return [colors.bold("Invariants"), ...lines, ""];
+  return [colors.bold("Checks"), ...lines, ""];
 }
 
 function gapLines(report: Report, colors: Colors): string[] {

@@ -25,7 +25,7 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
         <details id={`${violation.id}-curl`}>
           <summary>{`The requests as ${counted(commands.length, "curl line")}`}</summary>
           <p class="soft">
-            Names that begin with <code>$</code> stand for the callers’ secrets. The run has used these{" "}
+            Names that begin with <code>$</code> stand for the users’ secrets. The run has used these{" "}
             {violation.action ? "objects" : "keys"}.
           </p>
           <pre class="code">{commands.join("\n\n")}</pre>
