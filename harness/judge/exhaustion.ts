@@ -40,7 +40,7 @@ function signatureOf({ attempt, outcome }: RecordedResponse): string {
 }
 
 function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is RecordedResponse {
-  return exhaustion.size > 0 && hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
+  return hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
 }
 
 /** Removes the violations that depend on such a refusal. Keeps those that the ground truth proves. */

@@ -1,12 +1,7 @@
 /** What one invariant has found in one scenario, and how much that weighs. */
 
-import { counted } from "../core/counted.ts";
-import { announceVerdict } from "../core/verdict-channel.ts";
-import type { Question } from "../model/run/footprint.ts";
-import type { History, RunHistory } from "../model/run/history.ts";
+import type { History } from "../model/run/history.ts";
 import {
-  checkSafely,
-  combine,
   type Invariant,
   type Level,
   type Result,
@@ -14,41 +9,8 @@ import {
   type Violation,
   verdictOf,
 } from "../model/run/invariant.ts";
-import type { Route } from "../model/run/outbound.ts";
-import type { PlaceProof } from "../model/run/proof.ts";
-import { isRestored } from "../model/run/related.ts";
-import type { Reason, Repeat } from "../model/run/repeat.ts";
-import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
-import { isWorkFault } from "../model/run/work.ts";
 import type { Limit } from "../model/target/harm.ts";
-import { invariantsOfRun, untestedOrder } from "./applicable.ts";
-import { hasFailedRead } from "./evidence/calls/failed-read.ts";
-import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
-import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
-import { refusalNotes } from "./evidence/excuses/refusals.ts";
-import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
-import { tellsReplays } from "./evidence/responses/relevance.ts";
 import { situationsOf } from "./evidence/situation.ts";
-import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
-import { despiteFailedRestart } from "./failed-restart.ts";
-import { withFootprints } from "./footprints/footprints.ts";
-import { refundNotes } from "./invariants/failure-is-refunded.ts";
-import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
-import { lockAdvice } from "./ledger/outlasted-lease.ts";
-import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
-import { withoutConsequences } from "./limit-consequences.ts";
-import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
-import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
-import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
-import { withRateLimit } from "./rate-limit.ts";
-import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
-import { reasonTexts, repeatFor } from "./repeat.ts";
-import { clockReason, runReasons } from "./run-reasons.ts";
-import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
-import { concludeSearch } from "./search.ts";
-import { withTrials } from "./trials/minimised.ts";
-import { unlessUnmodelled } from "./undeclared-calls.ts";
-import { openRepeatsIn } from "./work-questions.ts";
 
 /** One invariant's verdict on one scenario. */
 export interface Finding {
@@ -91,4 +53,3 @@ export function withoutLimits(history: History, verdict: Verdict): Pick<Finding,
   }
   return { verdict: verdictOf(verdict.checked, left, ""), limited };
 }
-

@@ -4,10 +4,10 @@ import type { History, RunHistory } from "../model/run/history.ts";
 import { combine, type Invariant } from "../model/run/invariant.ts";
 import { invariantsOfRun } from "./applicable.ts";
 import { type Judgement, overall } from "./judge.ts";
-import { type ScenarioVerdict } from "./scenario-verdict.ts";
 import { joinedQuestions } from "./ledger/questions.ts";
 import { joinedProof } from "./proof/joined-proof.ts";
 import { runReasons } from "./run-reasons.ts";
+import type { ScenarioVerdict } from "./scenario-verdict.ts";
 import { concludeSearch } from "./search.ts";
 import { joinedExperiments } from "./trials/minimised.ts";
 

@@ -112,9 +112,7 @@ describe("a scenario must have looked at what it exercises", () => {
   test("a skip of it is inconclusive, and says of what", () => {
     const judgement = judgeSketch([fixed(verdicts.skip), other], exercising());
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.scenarios[0]?.reasons).toEqual([
-      "the check fixed could not run: nothing to look at",
-    ]);
+    expect(judgement.scenarios[0]?.reasons).toEqual(["the check fixed could not run: nothing to look at"]);
   });
 
   test("a skip that the target file excuses is not inconclusive", () => {

@@ -1,59 +1,21 @@
 /** Judges every scenario, and combines the results into the verdict of the run by a fixed table. */
 
-import { counted } from "../core/counted.ts";
 import { announceVerdict } from "../core/verdict-channel.ts";
 import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
-import {
-  checkSafely,
-  combine,
-  type Invariant,
-  type Level,
-  type Result,
-  type Verdict,
-  type Violation,
-  verdictOf,
-} from "../model/run/invariant.ts";
-import type { Route } from "../model/run/outbound.ts";
+import { combine, type Invariant, type Level, type Result, type Violation } from "../model/run/invariant.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
-import { isRestored } from "../model/run/related.ts";
-import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
-import { isWorkFault } from "../model/run/work.ts";
-import type { Limit } from "../model/target/harm.ts";
-import { invariantsOfRun, untestedOrder } from "./applicable.ts";
-import { hasFailedRead } from "./evidence/calls/failed-read.ts";
-import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
-import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
-import { refusalNotes } from "./evidence/excuses/refusals.ts";
-import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
-import { tellsReplays } from "./evidence/responses/relevance.ts";
-import { situationsOf } from "./evidence/situation.ts";
-import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
-import { despiteFailedRestart } from "./failed-restart.ts";
+import { invariantsOfRun } from "./applicable.ts";
+import { refusalsOfNewOperations } from "./exhaustion.ts";
+import { weight } from "./finding.ts";
 import { withFootprints } from "./footprints/footprints.ts";
-import { refundNotes } from "./invariants/failure-is-refunded.ts";
-import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
-import { lockAdvice } from "./ledger/outlasted-lease.ts";
-import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
-import { withoutConsequences } from "./limit-consequences.ts";
-import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
-import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
+import { withQuestions } from "./ledger/questions.ts";
 import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
-import { withRateLimit } from "./rate-limit.ts";
-import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
-import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
-import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
+import { judgeScenario, type OnShare, type ScenarioVerdict } from "./scenario-verdict.ts";
 import { concludeSearch } from "./search.ts";
 import { withTrials } from "./trials/minimised.ts";
-import { unlessUnmodelled } from "./undeclared-calls.ts";
-import { openRepeatsIn } from "./work-questions.ts";
-import { weight } from "./finding.ts";
-import { judgeScenario, type OnShare, type ScenarioVerdict } from "./scenario-verdict.ts";
-
-
-
 
 export interface InvariantVerdict {
   readonly invariant: Invariant;
@@ -75,7 +37,6 @@ export interface Judgement {
   readonly proof?: readonly PlaceProof[];
   readonly unproved?: readonly Question[];
 }
-
 
 /** `onShare` hears how much is done, from 0 to 1. */
 export function judge(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
@@ -123,17 +84,6 @@ export function judgeScenarios(
   const verdicts = scenarios.map(judgeOne);
   return exhaustion.size === 0 ? verdicts : scenarios.map(judgeOne);
 }
-
-
-
-
-
-
-
-
-
-
-
 
 export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): InvariantVerdict {
   const findings = scenarios.flatMap(({ findings }) => findings.filter((finding) => finding.invariant === invariant));

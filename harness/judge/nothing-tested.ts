@@ -1,4 +1,4 @@
-/** A scenario that never got the target into its situation is no pass, even if every check holds. */
+/** A scenario that never got the target into its situation is no pass, even if every invariant holds. */
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
@@ -9,6 +9,7 @@ import { repeatedErrors } from "./evidence/excuses/errors.ts";
 import { isVariation } from "./evidence/keys/told-apart.ts";
 import { hasResponse, isKeyRefused, isSuccess } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
+import { storesErrors } from "./evidence/excuses/errors.ts";
 
 /** Why the situation cannot occur in this service, or null. */
 export function impossibility(history: History): string | null {
@@ -35,12 +36,10 @@ export function nothingTestedReasons(history: History): readonly Reason[] {
     return [{ text: "the slow request ended before the fault could reach it", remedy: "run-again" }];
   if (attempts.length === 0 || isUnderLoad(scenario) || impossibility(history) !== null) return [];
   // A server error can be the subject: one that was asked for, promised, or stored.
-  const { failedBeforeEffect } = contract.stored;
-  const storesErrors = failedBeforeEffect !== "undocumented" && failedBeforeEffect.includes("stored");
   const isSubject = (one: Recorded): boolean =>
     one.attempt.condition === "fails" ||
     isKeyRefused(contract, one) ||
-    (storesErrors && repeatedErrors(history).has(one));
+    (storesErrors(contract) && repeatedErrors(history).has(one));
   const shows = (one: Recorded): boolean => isFinal(contract, one.outcome) || (hasResponse(one) && isSubject(one));
   if (attempts.some(shows)) return [];
   return [{ text: `no request got a final response (${outcomesOf(attempts)})`, remedy: "run-again" }];

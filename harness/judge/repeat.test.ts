@@ -8,7 +8,7 @@ import { atMostOneEffect } from "./invariants/at-most-one-effect.ts";
 import { duplicatesCauseNoServerError } from "./invariants/duplicates-cause-no-server-error.ts";
 import { everyKeyResolves } from "./invariants/every-key-resolves.ts";
 import { judge } from "./judge.ts";
-import { type ScenarioVerdict } from "./scenario-verdict.ts";
+import type { ScenarioVerdict } from "./scenario-verdict.ts";
 
 const TIMEOUT: Outcome = { kind: "indeterminate", reason: "timeout" };
 const scenario = new HistorySketch().build().scenario.id;

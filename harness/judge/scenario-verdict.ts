@@ -1,26 +1,12 @@
 /** Checks every invariant on the history of one scenario, and says why that does not pass. */
 
 import { counted } from "../core/counted.ts";
-import { announceVerdict } from "../core/verdict-channel.ts";
-import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
-import {
-  checkSafely,
-  combine,
-  type Invariant,
-  type Level,
-  type Result,
-  type Verdict,
-  type Violation,
-  verdictOf,
-} from "../model/run/invariant.ts";
+import { checkSafely, combine, type Invariant, type Result, type Verdict } from "../model/run/invariant.ts";
 import type { Route } from "../model/run/outbound.ts";
-import type { PlaceProof } from "../model/run/proof.ts";
 import { isRestored } from "../model/run/related.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
-import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import { isWorkFault } from "../model/run/work.ts";
-import type { Limit } from "../model/target/harm.ts";
 import { invariantsOfRun, untestedOrder } from "./applicable.ts";
 import { hasFailedRead } from "./evidence/calls/failed-read.ts";
 import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
@@ -28,28 +14,22 @@ import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
 import { refusalNotes } from "./evidence/excuses/refusals.ts";
 import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
 import { tellsReplays } from "./evidence/responses/relevance.ts";
-import { situationsOf } from "./evidence/situation.ts";
-import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
+import { type Exhaustion, exhaustionReasons, withoutExhaustion } from "./exhaustion.ts";
 import { despiteFailedRestart } from "./failed-restart.ts";
-import { withFootprints } from "./footprints/footprints.ts";
+import { type Finding, weight, withoutLimits } from "./finding.ts";
 import { refundNotes } from "./invariants/failure-is-refunded.ts";
 import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { lockAdvice } from "./ledger/outlasted-lease.ts";
-import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
+import { type Doubt, doubtsIn } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
 import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
-import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
 import { withRateLimit } from "./rate-limit.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
-import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
-import { concludeSearch } from "./search.ts";
-import { withTrials } from "./trials/minimised.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
 import { openRepeatsIn } from "./work-questions.ts";
-import { type Finding, weight, withoutLimits } from "./finding.ts";
 
 export interface ScenarioVerdict {
   readonly history: History;
@@ -244,4 +224,3 @@ function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
     verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
   );
 }
-

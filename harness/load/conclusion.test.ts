@@ -68,7 +68,7 @@ test.each([{ lateMicros: 39_000_000 }, { notStarted: 1 }])(
       thresholds: [{ result: "unknown" }, { result: "unknown" }],
     });
     expect(report.reasons).toEqual([expect.stringContaining("the generator fell behind at 100 operations/s")]);
-expect(report.limitedBy).toBe("generator");
+    expect(report.limitedBy).toBe("generator");
     expect(concluded([stepOf(100, late)], [], DUPLICATE).result).toBe("fail");
   },
 );

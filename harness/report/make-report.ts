@@ -3,8 +3,8 @@
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
-import { type Finding } from "../judge/finding.ts";
-import { type Judgement } from "../judge/judge.ts";
+import type { Finding } from "../judge/finding.ts";
+import type { Judgement } from "../judge/judge.ts";
 import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
 import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";

@@ -1,25 +1,14 @@
 /** The format of one violation in a report. A field that is added here must be optional. */
 
 import { z } from "zod";
-import type { KeyClass } from "../judge/reconciliation.ts";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
-import { replaySettingsSchema } from "../model/run/replay-settings.ts";
-import { shardStartSchema } from "../model/run/shard.ts";
-import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
-import { LEVELS } from "../model/target/contract.ts";
-import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { HARM_IDS } from "../model/target/harm.ts";
 import { reportedAction } from "./failures/keyless.ts";
 import { TRIGGERS } from "./failures/trigger.ts";
-import { reportedSearch, reportedSequence } from "./fuzz/sequence-report.ts";
-import { mergedShards } from "./parts/shard-report.ts";
-import { wholeSchema } from "./parts/whole.ts";
-import { proofSchema } from "./proof.ts";
-import { warningSchema, watchedSchema } from "./remarks/watched.ts";
-import { reportedRecipe } from "./reported-recipe.ts";
-import { failedRoute, reportedRoute } from "./reported-route.ts";
+import { reportedSequence } from "./fuzz/sequence-report.ts";
+import { failedRoute } from "./reported-route.ts";
 import { reportedSource, reportedTrace } from "./reported-trace.ts";
-import { summarySchema } from "./summary.ts";
 
 const witness = z.strictObject({
   id: z.string(),
@@ -32,7 +21,6 @@ const witness = z.strictObject({
   /** Empty for the request of a client. */
   curl: z.string(),
 });
-
 
 /** The interleaving that shows a violation. */
 const order = z.strictObject({
@@ -133,4 +121,3 @@ export const violationSchema = z.strictObject({
   /** The command that runs it several times and counts how often it fails again. Empty without replay settings. */
   replay: z.string(),
 });
-

@@ -41,7 +41,9 @@ export function sessionOf(replay: RecordedViolation): Session {
   const isRelated = Object.values(GROUP_SCENARIOS).includes(scenario.id);
   const canSend = !isQueued && !isRelated && endpoint in target.file.operations;
   return {
-    scenario, isPlayed: true, manual: canSend ? [[attempt], [attempt]] : [],
+    scenario,
+    isPlayed: true,
+    manual: canSend ? [[attempt], [attempt]] : [],
     before: [...failure, `This failure has no recipe, so the whole scenario ${scenario.id} has run.`],
     words: canSend
       ? ["These lines send only a plain request and its retry, so they may not show the failure.", ...expires]

@@ -1,11 +1,11 @@
 /** Runs one batch after another in an environment that stays up, and judges each one at once. */
 
 import { devNull } from "node:os";
+import { weight } from "../../judge/finding.ts";
 import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
-import { type ScenarioVerdict } from "../../judge/scenario-verdict.ts";
-import { weight } from "../../judge/finding.ts";
+import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import { sequencesBehind } from "../../judge/search.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Batch, Sequence } from "../../model/run/sequence.ts";

@@ -4,7 +4,7 @@
  */
 import { grouped } from "../../core/grouped.ts";
 import { renamed } from "../../judge/joined.ts";
-import { type ScenarioVerdict } from "../../judge/scenario-verdict.ts";
+import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import type { JudgedStart } from "./judged-start.ts";
 
 export interface CountedScenario {

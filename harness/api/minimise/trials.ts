@@ -3,10 +3,10 @@
 import { devNull } from "node:os";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { weight } from "../../judge/finding.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
-import { type ScenarioVerdict } from "../../judge/scenario-verdict.ts";
-import { weight } from "../../judge/finding.ts";
+import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import { withTrialFootprints } from "../../judge/trials/minimised.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";

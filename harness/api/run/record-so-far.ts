@@ -1,7 +1,7 @@
 /** The history of a run that has not ended. `run` and `explore` judge it to find a failure early. */
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
-import { type ScenarioVerdict } from "../../judge/scenario-verdict.ts";
+import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";

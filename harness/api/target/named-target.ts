@@ -3,10 +3,11 @@ import { access, readdir } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { shippedTargets } from "./targets.ts";
+import { isThere } from "./targets.ts";
 
 /** An existing path wins over a name. A text that cannot be a name is a path, and reading it says what is wrong. */
 export async function pathOfTarget(given: string): Promise<string> {
-  if (/[^\w-]/.test(given) || (await exists(given))) return given;
+  if (/[^\w-]/.test(given) || (await isThere(given))) return given;
   const shipped = await shippedTargets();
   const named = shipped.find(({ id }) => id === given);
   if (named !== undefined) return named.path;
@@ -18,9 +19,3 @@ export async function pathOfTarget(given: string): Promise<string> {
   );
 }
 
-function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
-}

@@ -81,7 +81,7 @@ async function foldersIn(kind: string): Promise<readonly string[]> {
   return folders.filter((_, index) => hasFile[index]);
 }
 
-function isThere(path: string): Promise<boolean> {
+export function isThere(path: string): Promise<boolean> {
   return access(path).then(
     () => true,
     () => false,

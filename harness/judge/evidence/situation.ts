@@ -7,6 +7,7 @@ import type { FaultWindow, History, Recorded } from "../../model/run/history.ts"
 import type { Violation } from "../../model/run/invariant.ts";
 import type { Situation } from "../../model/target/harm.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
+import { isServerError } from "./responses/responses.ts";
 
 const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "kill-replica": "after-crash",
@@ -37,7 +38,7 @@ function ownSituation(history: History, attempts: readonly Recorded[]): Situatio
   );
   const [fault] = fired;
   if (fault !== undefined) return SITUATION_OF_FAULT[fault.fault] ?? "after-failure";
-  if (attempts.some(hasFailed)) return "after-failure";
+  if (attempts.some((one) => one.attempt.condition === "fails" || isServerError(one))) return "after-failure";
   return attempts.some((one) => attempts.some((other) => overlap(one, other))) ? "concurrent" : null;
 }
 
@@ -57,9 +58,6 @@ function liesBetween({ from, until, replica, operation }: FaultWindow, attempts:
   );
 }
 
-function hasFailed({ attempt, outcome }: Recorded): boolean {
-  return attempt.condition === "fails" || (outcome.kind === "responded" && meantStatus(outcome) >= 500);
-}
 
 function overlap(one: Recorded, other: Recorded): boolean {
   return one !== other && one.invokedAt < other.completedAt && other.invokedAt < one.completedAt;

@@ -154,7 +154,9 @@ test("a write of a job that is missing without any fault is lost", () => {
 test("one sample of any kind shows that a quick job makes a write", () => {
   const payouts = learned("payouts", ["link", "amount"], { transactions: [1] });
   const sample = (kind: Sample["kind"]): Sample => ({
-    endpoint: "create", kind, request: '/orders {"reference":""}',
+    endpoint: "create",
+    kind,
+    request: '/orders {"reference":""}',
     writes: [ORDERS, kind === "varied" ? { ...payouts, traits: [...payouts.traits, "late"] } : payouts],
   });
   const samples = (["once", "once", "once", "retried", "varied"] as const).map(sample);

@@ -49,11 +49,15 @@ function judged(changes: Readonly<Record<number, readonly number[]>>, options: O
   }
   const write: SampleWrite = { ...BALANCE, traits: ["untied", ...(options.traits ?? ["amount"])], transactions: [0] };
   const sample = (kind: Sample["kind"]): Sample => ({
-    endpoint: "create", kind, request: '/orders {"reference":""}',
+    endpoint: "create",
+    kind,
+    request: '/orders {"reference":""}',
     writes: [kind === "retried" && options.isPerAttempt ? { ...write, net: 100, commits: 2 } : write],
   });
   const reading: TableReading = {
-    written: [], quiet: true, omitted: [],
+    written: [],
+    quiet: true,
+    omitted: [],
     untied: Object.entries(changes).map(([net, times]) => ({
       writes: [{ ...BALANCE, net: Number(net) }],
       spans: times.map((ms) => ({ from: ms * 1000, until: ms * 1000 })),

@@ -28,6 +28,7 @@ import {
   withinRetention,
 } from "../evidence/responses/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
+import { isConflictOrMismatch } from "../evidence/responses/responses.ts";
 
 export const errorPolicyIsKept = {
   id: "error-policy-is-kept",
@@ -290,8 +291,7 @@ function isDeclineResponse(history: History, one: Recorded): one is RecordedResp
     isAboutItsKey(history, one) &&
     one.outcome.status >= 400 &&
     !isSuccess(history, one) &&
-    !isConflict(contract, one) &&
-    !isMismatch(contract, one) &&
+    !isConflictOrMismatch(contract, one) &&
     !isRefusedAsInvalid(history, one)
   );
 }

@@ -27,6 +27,7 @@ import { endpointOf, isConflict, isServerError, isSuccess, name } from "../evide
 import { isInLastTry } from "../evidence/tries.ts";
 import { weighed } from "../ledger/harm.ts";
 import { outlastedLeases } from "../ledger/outlasted-lease.ts";
+import { storesErrors } from "../evidence/excuses/errors.ts";
 
 export const everyKeyResolves = {
   id: "every-key-resolves",
@@ -122,8 +123,7 @@ function endlessJobs(history: History): Violation[] {
  * A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final response.
  */
 function isStoredFailure(history: History, { attempts: [first] }: OperationRecord, last: Recorded): boolean {
-  const { failedBeforeEffect } = history.contract.stored;
-  if (failedBeforeEffect === "undocumented" || !failedBeforeEffect.includes("stored")) return false;
+if (!storesErrors(history.contract)) return false;
   if (first === undefined || first === last || !isServerError(first) || !isServerError(last)) return false;
   const isCaused =
     first.attempt.condition === "fails" || explanationOf(history, first, ["fault-while-waiting"]) !== null;

@@ -30,6 +30,7 @@ import {
 } from "../evidence/responses/responses.ts";
 import { showsSameResult } from "../evidence/responses/same-result.ts";
 import { weighed } from "../ledger/harm.ts";
+import { isAccepted } from "../evidence/responses/responses.ts";
 
 export const noReplayAcrossMismatch = {
   id: "no-replay-across-mismatch",
@@ -182,10 +183,6 @@ function saysNothing(history: History, other: Recorded): boolean {
   return isServerError(other) || isTurnedAway(other) || isValidationError(history, other);
 }
 
-/** Some APIs report errors with a success status. Their contracts identify these errors by the body. */
-function isAccepted(history: History, responded: Recorded): boolean {
-  return isSuccess(history, responded) && !isMismatch(history.contract, responded);
-}
 
 function notRefused({ contract }: History, owner: RecordedResponse, other: RecordedResponse, what: string): Proof {
   const { mismatch, mismatchInFlight } = contract;

@@ -19,6 +19,7 @@ import {
   type RecordedResponse,
   withinRetention,
 } from "../evidence/responses/responses.ts";
+import { isConflictOrMismatch } from "../evidence/responses/responses.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",
@@ -67,8 +68,8 @@ export const replayIsIdentical = {
 function isDone(history: History, first: RecordedResponse, recorded: Recorded): recorded is RecordedResponse {
   if (isSuccess(history, recorded)) return true;
   if (recorded.invokedAt <= first.completedAt) return false;
-  const isOfThatKind = hasResponse(recorded) && recorded.outcome.status >= 200 && recorded.outcome.status < 300;
-  return isOfThatKind && !isConflict(history.contract, recorded) && !isMismatch(history.contract, recorded);
+  const isOfThatKind = hasResponse(recorded) && recorded.outcome.status < 300;
+  return isOfThatKind && !isConflictOrMismatch(history.contract, recorded);
 }
 
 /** Even if a replay may show the current state, it must be the state of the same job. */

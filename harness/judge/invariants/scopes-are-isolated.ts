@@ -33,6 +33,7 @@ import {
   withinRetention,
 } from "../evidence/responses/responses.ts";
 import { weighed } from "../ledger/harm.ts";
+import { isAccepted } from "../evidence/responses/responses.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];
@@ -212,10 +213,6 @@ function saysNothing(responded: RecordedResponse): boolean {
   return isServerError(responded) || isTurnedAway(responded) || status === 401 || status === 403;
 }
 
-/** Some APIs report errors with a success status. Their contracts identify these errors by the body. */
-function isAccepted(history: History, responded: Recorded): boolean {
-  return isSuccess(history, responded) && !isMismatch(history.contract, responded);
-}
 
 type Fault = Pick<Proof, "kind" | "message" | "actual" | "harm" | "permit">;
 

@@ -12,6 +12,7 @@ import { oncePerHistory } from "../evidence/once.ts";
 import { isFinalRefusal, validOperations } from "../evidence/responses/final-refusal.ts";
 import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses/responses.ts";
 import { weighed } from "./harm.ts";
+import { storesErrors } from "../evidence/excuses/errors.ts";
 
 export interface FinalThrottle {
   /** `refusal`: the client got a final refusal. `stored`: each retry got the same error. `job`: its job gave up at once. */
@@ -83,7 +84,7 @@ function hasStatus(one: Recorded, status: number): boolean {
 function mustNotLast({ contract }: History, last: RecordedResponse): boolean {
   const { status } = last.outcome;
   if (isConflict(contract, last)) return false;
-  if (status >= 500) return status === 503 && !contract.stored.failedBeforeEffect.includes("stored");
+  if (status >= 500) return status === 503 && !storesErrors(contract);
   return status === 429 || (status >= 400 && !USUAL_CONFLICTS.includes(status));
 }
 

@@ -137,7 +137,10 @@ const lostCalls = oncePerHistory((history) =>
 function absent(missing: MissingCall | MissingLateCall): Tally {
   const { site } = missing;
   return {
-    ...PART, site: siteOf(site), most: 0, isMain: true,
+    ...PART,
+    site: siteOf(site),
+    most: 0,
+    isMain: true,
     ...(!site.isRequired && { permit: routeListLine("optional", site) }),
     ...("due" in missing && { calls: { noun: site.noun, found: missing.found, due: missing.due } }),
     ...("among" in missing && { window: missing.among }),

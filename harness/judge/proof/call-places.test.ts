@@ -26,7 +26,12 @@ function sent(): HistorySketch {
 
 function callsAt({ dependency, route, noun, isNamed }: CallSite): OutboundCall[] {
   return MARKERS.map((reference, index) => ({
-    dependency, route, noun, at: index * 100_000 + 10_000, key: null, result: "executed",
+    dependency,
+    route,
+    noun,
+    at: index * 100_000 + 10_000,
+    key: null,
+    result: "executed",
     ...(noun !== "mail" && { amount: "10 usd" }),
     ...(isNamed && { tie: { reference, endpoint: "create", by: "name" } }),
   }));

@@ -15,6 +15,7 @@ import { doneIn, hasStaleEvents, mayBeSkipped } from "../trials/related/related-
 import { answersFor, sentIn } from "../trials/related/related-tallies.ts";
 import { copiedColumns, excusesAfter, itemsOf, keylessVictims, shareIn } from "./keyless-defects.ts";
 import type { Defect, Place, Victim } from "./place.ts";
+import { FACTORS } from "./place.ts";
 
 const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "row" };
 
@@ -121,7 +122,7 @@ function planted(
   const isInColumn = defect === "wrong-amount" && place.kind === "count";
   const measure = isInColumn ? place.columns.find((one) => one.hasAmount) : place;
   if (measure === undefined || (place.isDoneBySetup && defect !== "second")) return null;
-  const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
+  const factor = FACTORS[defect];
   const trials = group.trials.map((trial) => {
     if (!victims.some(({ reference }) => reference === trial.reference)) return trial;
     const ofMessage = isInColumn ? gainOf(measure, trial) : unitOf(evidence, measure);

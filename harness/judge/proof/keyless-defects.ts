@@ -6,6 +6,7 @@ import type { GroupEvidence } from "../trials/related/related-evidence.ts";
 import { type Measure, minus } from "../trials/related/related-measure.ts";
 import { rightEnds } from "../trials/related/related-sequences.ts";
 import type { Place } from "./place.ts";
+import { textsOf } from "../trials/related/related-measure.ts";
 
 /**
  * The trials that wrote here, and ended right. If every repeat differs, the run asks about the place. Then any trial will
@@ -70,6 +71,3 @@ function actorOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   return actors.findLast((one) => measure.sizeIn(one) !== 0);
 }
 
-function textsOf(value: number | string | undefined): readonly string[] {
-  return value === undefined ? [] : String(value).split(", ");
-}

@@ -2,6 +2,7 @@
 import type { Question } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { PlaceProof } from "../../model/run/proof.ts";
+import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 
 export type Defect = "second" | "missing" | "wrong-amount";
 
@@ -36,3 +37,6 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
 
 /** Finds the places of one source. `recorded` is the run as it was read, and `tallied` has its footprints too. */
 export type PlaceFinder = (recorded: RunHistory, tallied: RunHistory) => readonly Place[];
+
+/** What each defect multiplies an effect by. */
+export const FACTORS: Readonly<Record<Defect, number>> = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR };

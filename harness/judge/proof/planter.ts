@@ -4,14 +4,14 @@ import type { RunHistory } from "../../model/run/history.ts";
 import type { Reaction } from "../../model/run/proof.ts";
 import { missingCalls } from "../evidence/calls/missing-calls.ts";
 import { missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
+import { weight } from "../finding.ts";
 import { withFootprints } from "../footprints/footprints.ts";
 import { Memory } from "../footprints/memory.ts";
 import { type Judgement, judgeScenarios } from "../judge.ts";
-import { type ScenarioVerdict } from "../scenario-verdict.ts";
-import { weight } from "../finding.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callQuestions } from "../ledger/call-questions.ts";
 import { withQuestions } from "../ledger/questions.ts";
+import type { ScenarioVerdict } from "../scenario-verdict.ts";
 import type { Defect, Place, Victim } from "./place.ts";
 import { placesOf } from "./places.ts";
 

@@ -9,6 +9,7 @@ import { rememberedReferences } from "../evidence/effects/reference-use.ts";
 import { isSuccess } from "../evidence/responses/responses.ts";
 import { extended } from "../extended.ts";
 import type { Defect, Place, Victim } from "./place.ts";
+import { FACTORS } from "./place.ts";
 
 type Planter = (history: History, defect: Defect, references: readonly string[]) => History;
 
@@ -75,7 +76,7 @@ function inEffects(history: History, defect: Defect, references: readonly string
 function inTotals(column: string): Planter {
   return (history, defect, references) => {
     const value = new Map<string, Effect>(history.totals.known ? history.totals.value : []);
-    const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
+    const factor = FACTORS[defect];
     for (const reference of references) {
       const own = value.get(reference);
       const columns = { ...own?.columns, [column]: String(Number(own?.columns[column]) * factor) };

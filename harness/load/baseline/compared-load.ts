@@ -1,8 +1,9 @@
 /** What a comparison takes from a load.json, and whether two loads are comparable. */
+
+import { olderLoadLimit } from "../../model/run/older-files.ts";
 import type { ComparedLoad } from "../../report/load/load-baseline.ts";
 import type { LoadFigures, LoadReport } from "../../report/load/load-report.ts";
 import { percentText, rateText } from "../../report/reporters/load/load-words.ts";
-import { olderLoadLimit } from "../../model/run/older-files.ts";
 
 /** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
 const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);
@@ -56,7 +57,15 @@ export function valuesIn(
   return byOperation?.[operation] ?? null;
 }
 
-function doubtOf({ shard, ending, reasons, figures, load, held, limitedBy = olderLoadLimit(reasons) }: LoadReport): string | null {
+function doubtOf({
+  shard,
+  ending,
+  reasons,
+  figures,
+  load,
+  held,
+  limitedBy = olderLoadLimit(reasons),
+}: LoadReport): string | null {
   if (shard !== undefined && shard.count > 1) return "is only one shard";
   if (ending !== "done") return "did not run to its end";
   if (figures.latencyMicros === null) return "sent no request";

@@ -50,7 +50,10 @@ test.each<[string, LoadReport]>([
   ["the baseline is only one shard", loadWith(100, { shard: { index: 1, count: 2, id: crypto.randomUUID() } })],
   ["the baseline lacks a shard", loadWith(100, { limitedBy: "missing-shard" })],
   ["the baseline lacks a shard", loadWith(100, { limitedBy: undefined, reasons: ["shard 2/2 is missing. Run it"] })],
-  ["the baseline was limited by its generator", loadWith(100, { limitedBy: undefined, reasons: ["the generator fell behind at 500"] })],
+  [
+    "the baseline was limited by its generator",
+    loadWith(100, { limitedBy: undefined, reasons: ["the generator fell behind at 500"] }),
+  ],
 ])("a kept limit is no pass if %s", (warning, before) => {
   const report = compared(loadWith(50), "p99 < baseline", before);
   expect(report).toMatchObject({ result: "inconclusive", baseline: { warnings: [warning] } });

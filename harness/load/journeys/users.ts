@@ -2,7 +2,6 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../core/random.ts";
-import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { Meter } from "../figures/meter.ts";
@@ -10,13 +9,12 @@ import type { StepTally } from "../figures/step-tally.ts";
 import type { Mix } from "../load-plan.ts";
 import { NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import type { LoadClients } from "../shapes/running-load.ts";
-import { BACKOFF_MS, RETRY_AFTER_MS_MAX } from "../traffic/clients.ts";
+import { type Extra, extraAt, retryWaitMs, triesIn } from "../traffic/client-habits.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { Books } from "./books.ts";
 import type { Stop } from "./clean-plays.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
-import { type Extra, extraAt, retryWaitMs, triesIn } from "../traffic/client-habits.ts";
 
 /** Their waits outlast a fault. Each user who gives up makes the sums less exact. */
 const TRIES = 6;

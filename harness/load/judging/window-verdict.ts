@@ -1,9 +1,9 @@
 /** Judges the history of one window, and keeps what the report of the load needs of it. */
 
 import { callShares } from "../../judge/evidence/calls/untied-calls.ts";
+import { type Finding, weight } from "../../judge/finding.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { oncePerObject } from "../../judge/invariants/once-per-object.ts";
-import { type Finding, weight } from "../../judge/finding.ts";
 import { judge } from "../../judge/judge.ts";
 import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";

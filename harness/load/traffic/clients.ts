@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../core/random.ts";
-import { isRetryInTime, retryAfterMs } from "../../model/run/retry-policy.ts";
+import { isRetryInTime } from "../../model/run/retry-policy.ts";
 import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { contractOf } from "../../model/target/target.ts";
@@ -11,12 +11,12 @@ import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { AcceptedJobs } from "./accepted-jobs.ts";
+import { extraAt, retryWaitMs, triesIn } from "./client-habits.ts";
 import { Operation, type OperationParts, type Sent, type TrafficParts } from "./operation.ts";
 import type { MixedOperation } from "./operation-mix.ts";
 import type { Transport } from "./transport.ts";
 import { Turns } from "./turns.ts";
 import { UnresolvedKeys } from "./unresolved-keys.ts";
-import { extraAt, retryWaitMs, triesIn } from "./client-habits.ts";
 
 /** One request and two retries, as in Stripe's libraries. */
 const TRIES = 3;

@@ -47,7 +47,9 @@ describe("a mix", () => {
   test("gives each shard rows of its own, again and again", () => {
     const values = [1, 2, 3, 4, 5];
     const rows: Rows = {
-      count: values.length, callers: null, digest: "",
+      count: values.length,
+      callers: null,
+      digest: "",
       columns: new Map([["amount", { values, texts: values.map(String), isSecret: false }]]),
       slots: [{ path: ["operations", "order", "request", "body", "amount"], text: "${row.amount}", place: "value" }],
     };

@@ -88,7 +88,11 @@ export class OwnRequests {
       throw new Failure("not-ready", `${place}: a step got 429, expected a 2xx`);
     };
     this.#values = await runSteps(target.file.operations[endpoint]?.setup ?? {}, {
-      target, place, secrets, timeoutMs, signal,
+      target,
+      place,
+      secrets,
+      timeoutMs,
+      signal,
       url: running.urls[0],
       tries: 1,
       given: { ...this.sessions.valuesOf(caller), operation: names.reference },

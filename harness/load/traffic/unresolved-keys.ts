@@ -8,6 +8,7 @@ import { askUntilFinal } from "../../runner/sending/retrying-client.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";
+import { mayStoreErrors } from "../../judge/evidence/excuses/errors.ts";
 
 /** For each kind of last response. Each keeps its window open. */
 const SAMPLE_MAX = 8;
@@ -67,9 +68,7 @@ export class UnresolvedKeys {
     const { target, now } = this.#parts.stage;
     const { file } = target;
     const contract = contractOf(target, operation.mixed.name);
-    const { failedBeforeEffect } = contract.stored;
-    const mayStoreErrors = failedBeforeEffect === "undocumented" || failedBeforeEffect.includes("stored");
-    const isWaitKnown =
+        const isWaitKnown =
       (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) || file.patienceMs !== undefined;
     operation.step = null;
     return askUntilFinal({
@@ -83,7 +82,7 @@ export class UnresolvedKeys {
         if (operation.hasSucceeded || !this.#isRemembered(operation, 0)) return null;
         const { outcome, result } = await operation.send(transport, "patient");
         // The contract lets the service keep this error as the response to the key.
-        return result === "failed" && mayStoreErrors ? null : { outcome, completedAt: now() };
+        return result === "failed" && mayStoreErrors(contract) ? null : { outcome, completedAt: now() };
       },
     });
   }

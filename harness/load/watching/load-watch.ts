@@ -52,7 +52,11 @@ export class LoadWatch implements AsyncDisposable {
     this.streams = streams;
     this.#context = context;
     this.parts = {
-      runId, shard, withSetup: settings.withSetup, changed: new Set(), conservation: new Conservation(),
+      runId,
+      shard,
+      withSetup: settings.withSetup,
+      changed: new Set(),
+      conservation: new Conservation(),
       sent: new SentOperations(directory, runId, listeners),
       noteWork: (place, at) => this.#workedAt.set(place, Math.max(at, this.#workedAt.get(place) ?? at)),
       spanOf: (fromMs, untilMs) => this.#spanOf(fromMs, untilMs),

@@ -132,5 +132,7 @@ export function olderMemberFacts(member: string): MemberFacts {
 
 export function olderLoadLimit(reasons: readonly string[]): "generator" | "missing-shard" | null {
   if (reasons.some((reason) => reason.startsWith("the generator "))) return "generator";
-  return reasons.some((reason) => /^shards? \d[^:]* (missing|without a load\.json)/.test(reason)) ? "missing-shard" : null;
+  return reasons.some((reason) => /^shards? \d[^:]* (missing|without a load\.json)/.test(reason))
+    ? "missing-shard"
+    : null;
 }

@@ -1,6 +1,7 @@
 /** Every violation of a judgement, with what it means for the verdict. A report lists only some of them. */
-import { type Judgement } from "../../judge/judge.ts";
+
 import { weight } from "../../judge/finding.ts";
+import type { Judgement } from "../../judge/judge.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 
 export interface Found {

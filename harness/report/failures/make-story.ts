@@ -103,7 +103,7 @@ function requestOf(recorded: Recorded, history: History, label: string): StoryRe
     answer: {
       status: hasResponse ? outcome.status : null,
       words: describe(outcome),
-...(!hasResponse && { failure: outcome }),
+      ...(!hasResponse && { failure: outcome }),
       headers: hasResponse ? outcome.headers : {},
       body: hasResponse ? outcome.body.text : "",
       bytes: hasResponse ? outcome.body.bytes : 0,

@@ -1,6 +1,5 @@
 /** A story describes what happened around one violation, in reading order. Headlines and the evidence of a page are built from it. */
-import type { Headers, Micros } from "../../model/target/operation.ts";
-import { type Outcome } from "../../model/target/operation.ts";
+import type { Headers, Micros, Outcome } from "../../model/target/operation.ts";
 
 export type { InvariantId } from "../../model/run/invariant.ts";
 

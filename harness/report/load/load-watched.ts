@@ -24,7 +24,9 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
   const rules = one.rules ?? other.rules;
   return {
     ...(rules && { rules }),
-    tables: union("tables").sort(), dependencies: union("dependencies"), queries: union("queries"),
+    tables: union("tables").sort(),
+    dependencies: union("dependencies"),
+    queries: union("queries"),
     omitted: union("omitted"),
     ...(footprints.length > 0 && { footprints }),
   };

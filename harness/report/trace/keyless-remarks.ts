@@ -27,6 +27,7 @@ import {
 } from "./timeline.ts";
 import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite } from "./write-marks.ts";
+import { isOnlyBy } from "./timeline.ts";
 
 /** More marks would hide the first. */
 const MARKS_MAX = 2;
@@ -202,6 +203,3 @@ function haveOneText(statements: readonly Deed<TracedStatement>[]): boolean {
   return new Set(statements.map(({ step }) => step.text)).size === 1;
 }
 
-function isOnlyBy({ makers }: Deed, request: Recorded): boolean {
-  return makers.length === 1 && makers[0] === request;
-}

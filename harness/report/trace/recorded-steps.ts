@@ -47,8 +47,15 @@ function callStepsOf(history: History, requests: readonly Recorded[]): readonly 
       const { at, dependency, route, noun, key, undeclaredKey, result, id, status } = call;
       const isProcessor = dependency === PROCESSOR;
       return {
-        type: "call", at: isProcessor ? Infinity : at, endedAt: null, names, route, key, result,
-        dependency: isProcessor ? "processor" : dependency, noun: result === "read" ? null : noun,
+        type: "call",
+        at: isProcessor ? Infinity : at,
+        endedAt: null,
+        names,
+        route,
+        key,
+        result,
+        dependency: isProcessor ? "processor" : dependency,
+        noun: result === "read" ? null : noun,
         ...(undeclaredKey !== undefined && { undeclaredKey }),
         ...(id !== undefined && { id }),
         ...(status !== undefined && { says: { "/status": status } }),
@@ -76,7 +83,15 @@ function interleavedDeedsOf(history: History, requests: readonly Recorded[]): re
       !later.some((one) => /^(error|rollback|the connection)/i.test(one.result));
     const [, written] = /\b(?:insert into|update|delete from) ([\w.]+)/.exec(text) ?? [];
     const step: TracedStatement = {
-      type: "statement", at, endedAt: at, replica, names: [], connection: 0, transaction: index, text, result,
+      type: "statement",
+      at,
+      endedAt: at,
+      replica,
+      names: [],
+      connection: 0,
+      transaction: index,
+      text,
+      result,
       kind: text === "commit" || text === "rollback" ? text : written === undefined ? "read" : "write",
       reads: /\bfrom ([\w.]+)/.exec(text)?.slice(1) ?? [],
       writes: written === undefined ? [] : [written],

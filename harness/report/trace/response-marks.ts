@@ -9,6 +9,7 @@ import { shownEffects } from "../failures/shown-effects.ts";
 import { effectsOf } from "../failures/story-effects.ts";
 import type { Case } from "./case.ts";
 import { type Deed, isChange, isLasting, isRemoval, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
+import { isOnlyBy } from "./timeline.ts";
 
 /** A success whose transaction was still open when the client had it. */
 export function earlyResponses({ requests, deeds, history, violation }: Case): readonly Remark[] {
@@ -126,6 +127,3 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
 const IN_RESPONSE =
   /^(refused-|other-|unpromised-|conflict-|missing-header)|-refused$|replay|response$|retry-after|forgotten|server-error|timeout|throttling/;
 
-function isOnlyBy({ makers }: Deed, request: Recorded): boolean {
-  return makers.length === 1 && makers[0] === request;
-}

@@ -35,9 +35,13 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };
     case "missing": {
-const { step } = entry.deed;
-      return { kind: "missing", by: "", text: step.type === "call" ? callWords(step) : stepWords(entry.deed, cast).text };
-}
+      const { step } = entry.deed;
+      return {
+        kind: "missing",
+        by: "",
+        text: step.type === "call" ? callWords(step) : stepWords(entry.deed, cast).text,
+      };
+    }
     case "deed":
       return {
         by: makerWords(entry.deed, cast),
@@ -180,7 +184,7 @@ function stepWords({ step, makers }: Deed, { violation }: Case): Pick<TraceRow, 
 }
 
 function callWords({ dependency, route }: TracedCall): string {
- return `call to ${dependency}: ${route}`;
+  return `call to ${dependency}: ${route}`;
 }
 
 /** Where the requests have no key, the provider's is named as such. It is missed only where money moves. */

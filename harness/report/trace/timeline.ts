@@ -138,3 +138,8 @@ export function isAt(deed: Deed, places: readonly string[]): boolean {
   if (!isStatement(deed)) return places.includes(placeOf(deed));
   return deed.step.writes.some((table) => places.map(baseNameOf).includes(baseNameOf(table)));
 }
+
+export function isOnlyBy({ makers }: Deed, request: Recorded): boolean {
+  return makers.length === 1 && makers[0] === request;
+}
+

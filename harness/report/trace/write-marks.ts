@@ -208,7 +208,6 @@ function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean
   return isQueried || step.writes.some((table) => sites?.includes(table));
 }
 
-
 /** The violation is about this table or route. */
 function isJudged(found: Case, { step }: Deed): boolean {
   const { call, kind, measure } = found.violation;

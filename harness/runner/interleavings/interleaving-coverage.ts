@@ -1,8 +1,8 @@
 /** Counts the interleavings of one pair of requests, and reports what they did not cover. */
 import { counted } from "../../core/counted.ts";
+import { VARYING_STATEMENTS } from "../../model/run/interleaving.ts";
 import type { Catalogue } from "../../store-proxy/catalogue.ts";
 import type { Scheduled, TimedStep } from "./scheduler.ts";
-import { VARYING_STATEMENTS } from "../../model/run/interleaving.ts";
 
 /** An interleaving with more statements counts as several, which bounds the work for a large application. */
 const STATEMENTS_PER_COUNT = 30;

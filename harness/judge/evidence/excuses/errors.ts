@@ -3,6 +3,8 @@ import type { History, Recorded } from "../../../model/run/history.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
 import { oncePerHistory } from "../once.ts";
 import { hasResponse, isConflict, isKeyRefused, isMismatch, isServerError } from "../responses/responses.ts";
+import { isConflictOrMismatch } from "../responses/responses.ts";
+import { type Contract } from "../../../model/target/contract.ts";
 
 export function isErrorOrTimeout(history: History, recorded: Recorded): boolean {
   return isTimeout(recorded) || isUnpromisedError(history, recorded);
@@ -11,18 +13,27 @@ export function isErrorOrTimeout(history: History, recorded: Recorded): boolean 
 /** A contract may name a 5xx as its response to duplicates, to another payload, or to a malformed key. */
 export function isUnpromisedError({ contract }: History, recorded: Recorded): boolean {
   if (isKeyRefused(contract, recorded)) return false;
-  return isServerError(recorded) && !isConflict(contract, recorded) && !isMismatch(contract, recorded);
+  return isServerError(recorded) && !isConflictOrMismatch(contract, recorded);
 }
 
 export function isTimeout({ outcome }: Recorded): boolean {
   return outcome.kind === "indeterminate" && outcome.reason === "timeout";
 }
 
+/** The contract says that a retry may get a stored server error. */
+export function storesErrors({ stored: { failedBeforeEffect } }: Contract): boolean {
+  return failedBeforeEffect !== "undocumented" && failedBeforeEffect.includes("stored");
+}
+
+/** It says so, or leaves that open. */
+export function mayStoreErrors(contract: Contract): boolean {
+  return contract.stored.failedBeforeEffect === "undocumented" || storesErrors(contract);
+}
+
 /** Errors that may be replays, each with the equal error that its key got last. Empty if the contract stores no errors. */
 export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Recorded> => {
   const repeated = new Map<Recorded, Recorded>();
-  const { failedBeforeEffect } = history.contract.stored;
-  if (failedBeforeEffect !== "undocumented" && !failedBeforeEffect.includes("stored")) return repeated;
+if (!mayStoreErrors(history.contract)) return repeated;
   const last = new Map<string, Recorded>();
   for (const one of history.attempts) {
     if (!hasResponse(one) || !isUnpromisedError(history, one)) continue;

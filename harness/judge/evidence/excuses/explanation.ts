@@ -11,6 +11,7 @@ import { mayBeOfDeadConnection } from "./dead-connections.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";
 import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
+import { isConflictOrMismatch } from "../responses/responses.ts";
 
 const EXPLAINS = {
   /** A fault reached it, or a request that it waited behind. `fault-nature.ts` defines what each fault can reach. */
@@ -72,7 +73,6 @@ function hasUnpromised({ contract }: History, recorded: Recorded, statuses: read
   return (
     outcome.kind === "responded" &&
     statuses.includes(outcome.status) &&
-    !isConflict(contract, recorded) &&
-    !isMismatch(contract, recorded)
+    !isConflictOrMismatch(contract, recorded)
   );
 }

@@ -7,6 +7,7 @@ import { isUnpromisedError } from "../excuses/errors.ts";
 import { CAUSED_BY_THE_RUN, explanationOf } from "../excuses/explanation.ts";
 import { oncePerHistory } from "../once.ts";
 import { isConflict, isSuccess } from "../responses/responses.ts";
+import { storesErrors } from "../excuses/errors.ts";
 
 export interface Outlook extends BlockedKey {
   /**
@@ -45,9 +46,7 @@ function outlookOf(history: History, { operation, attempts }: OperationRecord): 
   if (key === undefined || first === undefined || last === undefined) return null;
   if (endlessKeys.has(last.attempt.key ?? "") || (isThrottled(last.outcome) && !isConflict(contract, last)))
     return null;
-  const { failedBeforeEffect } = contract.stored;
-  const mayStoreErrors = failedBeforeEffect !== "undocumented" && failedBeforeEffect.includes("stored");
-  if (mayStoreErrors && isUnpromisedError(history, last)) return null;
+if (storesErrors(contract) && isUnpromisedError(history, last)) return null;
   return { ...key, first, last, fate: fateOf(history, key, tries, last) };
 }
 

@@ -73,6 +73,16 @@ export function isMismatch(contract: Contract, recorded: Recorded): recorded is 
   return hasResponse(recorded) && matchesPromise(contract, contract.mismatch, recorded.outcome);
 }
 
+/** Some APIs report errors with a success status. Their contracts identify these errors by the body. */
+export function isAccepted(history: History, responded: Recorded): boolean {
+  return isSuccess(history, responded) && !isMismatch(history.contract, responded);
+}
+
+/** The contract gives this response a meaning for the key, so its status does not have the usual one. */
+export function isConflictOrMismatch(contract: Contract, recorded: Recorded): boolean {
+  return isConflict(contract, recorded) || isMismatch(contract, recorded);
+}
+
 export function isServerError(recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && meantStatus(recorded.outcome) >= 500;
 }

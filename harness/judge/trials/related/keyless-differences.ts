@@ -122,7 +122,7 @@ function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   if (trial.fault && !isRightInTurn(evidence, measure.rows ?? measure)) return "quantity-name";
   // As many new rows with a larger number may only hold another code, such as that of an error.
   if (trial.fault && measure.rows?.isNeverDue === false && measure.isLarger(trial, due)) return "quantity-name";
-  if (measure.source === "response" || movesKnownAmount(evidence, measure, trial, due)) return "plain-name";
+  if (movesKnownAmount(evidence, measure, trial, due)) return "plain-name";
   // It may note an attempt that failed or lost.
   if (measure.isNeverDue) return measure.kind === "count" ? "answer" : "quantity-name";
   const isText = typeof measure.valueIn(due) !== "number" && !measure.has("by-row");

@@ -18,8 +18,13 @@ function verdictOf(
   traits: RelatedTrait[] = [],
 ): string {
   const trialOf = (kind: TrialKind, sent: readonly string[], values: Values, index: number): RelatedTrial => ({
-    reference: `${kind}-${index}`, kind, sent, words: sent.join(),
-    refused: {}, isUnfinished: false, values,
+    reference: `${kind}-${index}`,
+    kind,
+    sent,
+    words: sent.join(),
+    refused: {},
+    isUnfinished: false,
+    values,
   });
   const trials = [
     ...[{}, ...clean].map((values, count) => trialOf("clean", MEMBERS.slice(0, count), values, count)),
@@ -33,8 +38,17 @@ function verdictOf(
   };
   const names = trials.flatMap(({ values }) => Object.keys(values));
   const group: RelatedGroup = {
-    name: "pay", kind: "inOrder", members: MEMBERS, trials, isQuiet: true, ignoredFields: null,
-    tables: [], dependencies: [], queries: [], omitted: [], obstacles: [],
+    name: "pay",
+    kind: "inOrder",
+    members: MEMBERS,
+    trials,
+    isQuiet: true,
+    ignoredFields: null,
+    tables: [],
+    dependencies: [],
+    queries: [],
+    omitted: [],
+    obstacles: [],
     rules: { count: [], ignore: [], queried: [], records: [] },
     measures: Object.fromEntries(names.map((name) => [name, measureOf(name)])),
     sameFacts: [

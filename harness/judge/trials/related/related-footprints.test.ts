@@ -6,7 +6,9 @@ import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 type Values = RelatedTrial["values"];
 
 const rows = (place: string, ...traits: RelatedTrait[]): RelatedMeasure => ({
-  source: "table", kind: "count", place,
+  source: "table",
+  kind: "count",
+  place,
   traits: ["named", ...traits],
 });
 const column = (place: string, name: string): RelatedMeasure => ({ ...rows(place), kind: "value", column: name });
@@ -26,8 +28,17 @@ function judged(
   const once = Object.entries({ "": {}, ...clean }).map(([words, values]) => trialOf(words, values));
   const { tallies, obstacles } = relatedFootprints([
     {
-      name: "group", kind, members: ["a", "b"], measures, tables: ["some"], dependencies: [], queries: [],
-      ignoredFields: null, omitted: [], obstacles: [], isQuiet: true,
+      name: "group",
+      kind,
+      members: ["a", "b"],
+      measures,
+      tables: ["some"],
+      dependencies: [],
+      queries: [],
+      ignoredFields: null,
+      omitted: [],
+      obstacles: [],
+      isQuiet: true,
       rules: { count: [], ignore: [], queried: [], records: [] },
       trials: [...once, ...once, trialOf("a a", clean["a"] ?? {}, "repeat"), trialOf("b a", reversed, "order")],
     },

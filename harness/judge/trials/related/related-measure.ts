@@ -174,6 +174,6 @@ export function minus(one: Value, other: Value): number {
   return Number(((typeof one === "number" ? one : 0) - (typeof other === "number" ? other : 0)).toPrecision(12));
 }
 
-function textsOf(value: Value): readonly string[] {
+export function textsOf(value: Value): readonly string[] {
   return value === undefined ? [] : String(value).split(", ");
 }

@@ -21,7 +21,9 @@ export function shownFailure(cause: ToldCause): ReportedViolation {
   const { message, expected, actual, advice } = violation;
   return {
     ...violation,
-    message: short(message), expected: short(expected), actual: short(actual),
+    message: short(message),
+    expected: short(expected),
+    actual: short(actual),
     ...(advice && { advice: { ...advice, text: short(advice.text), facts: advice.facts.map(short) } }),
   };
 }

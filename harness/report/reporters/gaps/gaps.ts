@@ -55,7 +55,7 @@ export function gapsOf(checks: Checks): Gaps {
     .map((topic) => ({ rank: RANKS.optional, ...topic, ...topic.seen?.(checks) }))
     .map(({ topic, fix, rank }) => ({ topic, rank, fix: fixFor(fix, checks) }));
   const unexercised = idle.filter(isOther).map(({ id }) => id);
-  const nothing = `${counted(unexercised.length, "check")} did not apply: ${fewNames(unexercised)}`;
+  const nothing = `${counted(unexercised.length, "check")} could not run: ${fewNames(unexercised)}`;
   const ranked: readonly Gap[] = [
     ...topics.flatMap(({ topic, fix, rank }) => (fix ? { topic, fix, rank } : [])),
     ...byReason(skipped.filter(isOther)).map((topic) => ({ topic, rank: RANKS.likely })),

@@ -15,8 +15,14 @@ const OPTIONS = { color: false, callerHeaders: {} };
 
 function skipping(kinds: readonly SkipKind[], tables = ["orders"]): Report {
   const skips = kinds.map((skipKind, index) => ({
-    id: `s${index}`, title: "", requirement: "", attempts: 0, failed: [],
-    verdict: "skip" as const, reasons: ["Toxiproxy is missing"], skipKind,
+    id: `s${index}`,
+    title: "",
+    requirement: "",
+    attempts: 0,
+    failed: [],
+    verdict: "skip" as const,
+    reasons: ["Toxiproxy is missing"],
+    skipKind,
   }));
   const watched = { tables, dependencies: [], queries: [], omitted: [] };
   return { ...passed, scenarios: skips, invariants: [], orders: [], watched };

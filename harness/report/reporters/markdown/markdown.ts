@@ -3,7 +3,7 @@
 import { isKeylessRun, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
-import { contractText } from "../contract-text.ts";
+import { contractText } from "../../contract-text.ts";
 import { counted } from "../counted.ts";
 import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";

@@ -3,7 +3,7 @@
 import { exitCodeOf } from "../../../core/exit.ts";
 import { isJoined, isKeylessRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { contractText } from "../contract-text.ts";
+import { contractText } from "../../contract-text.ts";
 import { counted } from "../counted.ts";
 import { stateOf } from "../failures/known-text.ts";
 import { gapsOf } from "../gaps/gaps.ts";

@@ -1,5 +1,5 @@
 /** The contract of a report for people. Its id lists every key that the target file sets. */
-import { partsOfContractId } from "../../model/target/contract.ts";
+import { partsOfContractId } from "../model/target/contract.ts";
 
 export function contractText(id: string): string {
   const { profile, own } = partsOfContractId(id);
