@@ -5,11 +5,10 @@ import type { Reason } from "../model/run/repeat.ts";
 import { isFinal } from "../model/run/retry-policy.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
-import { repeatedErrors } from "./evidence/excuses/errors.ts";
+import { repeatedErrors, storesErrors } from "./evidence/excuses/errors.ts";
 import { isVariation } from "./evidence/keys/told-apart.ts";
 import { hasResponse, isKeyRefused, isSuccess } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
-import { storesErrors } from "./evidence/excuses/errors.ts";
 
 /** Why the situation cannot occur in this service, or null. */
 export function impossibility(history: History): string | null {

@@ -1,9 +1,8 @@
 /** Finds the target that a user names: by the path of its file, or by a name that `idemproof list targets` prints. */
-import { access, readdir } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
-import { shippedTargets } from "./targets.ts";
-import { isThere } from "./targets.ts";
+import { isThere, shippedTargets } from "./targets.ts";
 
 /** An existing path wins over a name. A text that cannot be a name is a path, and reading it says what is wrong. */
 export async function pathOfTarget(given: string): Promise<string> {
@@ -18,4 +17,3 @@ export async function pathOfTarget(given: string): Promise<string> {
     `${given}: found no such file, expected a target file, a folder with a target.yaml, or a name that \`idemproof list targets\` prints${suggestion(given, ids)}`,
   );
 }
-

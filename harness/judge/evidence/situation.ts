@@ -6,7 +6,6 @@
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { Situation } from "../../model/target/harm.ts";
-import { meantStatus } from "../../model/target/inner-error.ts";
 import { isServerError } from "./responses/responses.ts";
 
 const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
@@ -57,7 +56,6 @@ function liesBetween({ from, until, replica, operation }: FaultWindow, attempts:
     attempts.some(({ invokedAt }) => invokedAt >= until)
   );
 }
-
 
 function overlap(one: Recorded, other: Recorded): boolean {
   return one !== other && one.invokedAt < other.completedAt && other.invokedAt < one.completedAt;

@@ -20,7 +20,7 @@ import { difference } from "../evidence/responses/response-difference.ts";
 import {
   firstSuccess,
   isConflict,
-  isMismatch,
+  isConflictOrMismatch,
   isServerError,
   isSuccess,
   name,
@@ -28,7 +28,6 @@ import {
   withinRetention,
 } from "../evidence/responses/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
-import { isConflictOrMismatch } from "../evidence/responses/responses.ts";
 
 export const errorPolicyIsKept = {
   id: "error-policy-is-kept",

@@ -17,7 +17,7 @@ import { CLAIM_MS_MAX, OWN_TURNS_MAX, PATIENCE_MS } from "../../model/run/tolera
 import type { Contract } from "../../model/target/contract.ts";
 import { describe, type Micros, sameBody } from "../../model/target/operation.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
-import { isUnpromisedError } from "../evidence/excuses/errors.ts";
+import { isUnpromisedError, storesErrors } from "../evidence/excuses/errors.ts";
 import { explanationOf } from "../evidence/excuses/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/excuses/fault-reach.ts";
 import { type Outlook, outlooksIn } from "../evidence/keys/blocked-keys.ts";
@@ -27,7 +27,6 @@ import { endpointOf, isConflict, isServerError, isSuccess, name } from "../evide
 import { isInLastTry } from "../evidence/tries.ts";
 import { weighed } from "../ledger/harm.ts";
 import { outlastedLeases } from "../ledger/outlasted-lease.ts";
-import { storesErrors } from "../evidence/excuses/errors.ts";
 
 export const everyKeyResolves = {
   id: "every-key-resolves",
@@ -123,7 +122,7 @@ function endlessJobs(history: History): Violation[] {
  * A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final response.
  */
 function isStoredFailure(history: History, { attempts: [first] }: OperationRecord, last: Recorded): boolean {
-if (!storesErrors(history.contract)) return false;
+  if (!storesErrors(history.contract)) return false;
   if (first === undefined || first === last || !isServerError(first) || !isServerError(last)) return false;
   const isCaused =
     first.attempt.condition === "fails" || explanationOf(history, first, ["fault-while-waiting"]) !== null;

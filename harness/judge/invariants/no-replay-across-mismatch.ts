@@ -17,11 +17,11 @@ import { DistinguishableBodies } from "../evidence/responses/distinguishable-bod
 import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
+  isAccepted,
   isConflict,
   isMarkedReplay,
   isMismatch,
   isServerError,
-  isSuccess,
   isTurnedAway,
   isValidationError,
   name,
@@ -30,7 +30,6 @@ import {
 } from "../evidence/responses/responses.ts";
 import { showsSameResult } from "../evidence/responses/same-result.ts";
 import { weighed } from "../ledger/harm.ts";
-import { isAccepted } from "../evidence/responses/responses.ts";
 
 export const noReplayAcrossMismatch = {
   id: "no-replay-across-mismatch",
@@ -182,7 +181,6 @@ function treatmentInFlight(
 function saysNothing(history: History, other: Recorded): boolean {
   return isServerError(other) || isTurnedAway(other) || isValidationError(history, other);
 }
-
 
 function notRefused({ contract }: History, owner: RecordedResponse, other: RecordedResponse, what: string): Proof {
   const { mismatch, mismatchInFlight } = contract;

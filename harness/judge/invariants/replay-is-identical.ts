@@ -12,14 +12,12 @@ import {
   contractFor,
   endpointOf,
   hasResponse,
-  isConflict,
-  isMismatch,
+  isConflictOrMismatch,
   isSuccess,
   name,
   type RecordedResponse,
   withinRetention,
 } from "../evidence/responses/responses.ts";
-import { isConflictOrMismatch } from "../evidence/responses/responses.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",

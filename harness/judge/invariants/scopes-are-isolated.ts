@@ -22,18 +22,17 @@ import { DistinguishableBodies } from "../evidence/responses/distinguishable-bod
 import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
+  isAccepted,
   isConflict,
   isMarkedReplay,
   isMismatch,
   isServerError,
-  isSuccess,
   isTurnedAway,
   name,
   type RecordedResponse,
   withinRetention,
 } from "../evidence/responses/responses.ts";
 import { weighed } from "../ledger/harm.ts";
-import { isAccepted } from "../evidence/responses/responses.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];
@@ -212,7 +211,6 @@ function saysNothing(responded: RecordedResponse): boolean {
   const { status } = responded.outcome;
   return isServerError(responded) || isTurnedAway(responded) || status === 401 || status === 403;
 }
-
 
 type Fault = Pick<Proof, "kind" | "message" | "actual" | "harm" | "permit">;
 

@@ -8,11 +8,11 @@ import { USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
 import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
+import { storesErrors } from "../evidence/excuses/errors.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { isFinalRefusal, validOperations } from "../evidence/responses/final-refusal.ts";
 import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses/responses.ts";
 import { weighed } from "./harm.ts";
-import { storesErrors } from "../evidence/excuses/errors.ts";
 
 export interface FinalThrottle {
   /** `refusal`: the client got a final refusal. `stored`: each retry got the same error. `job`: its job gave up at once. */

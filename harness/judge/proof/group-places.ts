@@ -4,7 +4,6 @@ import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
-import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { isFile, rowWordsOf } from "../../model/run/writes.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { extended } from "../extended.ts";

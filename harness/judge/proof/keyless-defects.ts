@@ -3,10 +3,9 @@
 import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
 import { ITEMS_MIN } from "../../model/run/tolerances.ts";
 import type { GroupEvidence } from "../trials/related/related-evidence.ts";
-import { type Measure, minus } from "../trials/related/related-measure.ts";
+import { type Measure, minus, textsOf } from "../trials/related/related-measure.ts";
 import { rightEnds } from "../trials/related/related-sequences.ts";
 import type { Place } from "./place.ts";
-import { textsOf } from "../trials/related/related-measure.ts";
 
 /**
  * The trials that wrote here, and ended right. If every repeat differs, the run asks about the place. Then any trial will
@@ -70,4 +69,3 @@ function actorOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   const actors = evidence.alone(evidence.kind === "race" ? winnersOf(trial) : evidence.members);
   return actors.findLast((one) => measure.sizeIn(one) !== 0);
 }
-

@@ -3,7 +3,6 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
 import { rememberedReferences } from "../evidence/effects/reference-use.ts";
 import { isSuccess } from "../evidence/responses/responses.ts";

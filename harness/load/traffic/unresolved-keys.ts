@@ -2,13 +2,14 @@
  * A sample of the operations whose clients gave up. They are retried when the load is over, to find keys that the
  * overload has left stuck, or with a stored refusal.
  */
+
+import { mayStoreErrors } from "../../judge/evidence/excuses/errors.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
 import { contractOf } from "../../model/target/target.ts";
 import { askUntilFinal } from "../../runner/sending/retrying-client.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";
-import { mayStoreErrors } from "../../judge/evidence/excuses/errors.ts";
 
 /** For each kind of last response. Each keeps its window open. */
 const SAMPLE_MAX = 8;
@@ -68,7 +69,7 @@ export class UnresolvedKeys {
     const { target, now } = this.#parts.stage;
     const { file } = target;
     const contract = contractOf(target, operation.mixed.name);
-        const isWaitKnown =
+    const isWaitKnown =
       (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) || file.patienceMs !== undefined;
     operation.step = null;
     return askUntilFinal({

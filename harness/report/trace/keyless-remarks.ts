@@ -17,6 +17,7 @@ import {
   isCall,
   isLasting,
   isLock,
+  isOnlyBy,
   isSameActor,
   isStatement,
   mark,
@@ -27,7 +28,6 @@ import {
 } from "./timeline.ts";
 import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite } from "./write-marks.ts";
-import { isOnlyBy } from "./timeline.ts";
 
 /** More marks would hide the first. */
 const MARKS_MAX = 2;
@@ -202,4 +202,3 @@ function decidingWrite(writes: readonly Deed<TracedStatement>[], wrong: readonly
 function haveOneText(statements: readonly Deed<TracedStatement>[]): boolean {
   return new Set(statements.map(({ step }) => step.text)).size === 1;
 }
-

@@ -8,8 +8,7 @@ import { resourceNameOf } from "../failures/resource-name.ts";
 import { shownEffects } from "../failures/shown-effects.ts";
 import { effectsOf } from "../failures/story-effects.ts";
 import type { Case } from "./case.ts";
-import { type Deed, isChange, isLasting, isRemoval, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
-import { isOnlyBy } from "./timeline.ts";
+import { isChange, isLasting, isOnlyBy, isRemoval, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
 
 /** A success whose transaction was still open when the client had it. */
 export function earlyResponses({ requests, deeds, history, violation }: Case): readonly Remark[] {
@@ -126,4 +125,3 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
 /** The kinds of violations that one response shows. The others lie in the stores, or in calls. */
 const IN_RESPONSE =
   /^(refused-|other-|unpromised-|conflict-|missing-header)|-refused$|replay|response$|retry-after|forgotten|server-error|timeout|throttling/;
-

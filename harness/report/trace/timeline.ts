@@ -142,4 +142,3 @@ export function isAt(deed: Deed, places: readonly string[]): boolean {
 export function isOnlyBy({ makers }: Deed, request: Recorded): boolean {
   return makers.length === 1 && makers[0] === request;
 }
-

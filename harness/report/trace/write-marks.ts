@@ -2,6 +2,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { resourceNameOf } from "../failures/resource-name.ts";
+import { measureOf } from "../older-report.ts";
 import type { Case } from "./case.ts";
 import { isInTable, wrongTallies } from "./case.ts";
 import {
@@ -210,11 +211,19 @@ function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean
 
 /** The violation is about this table or route. */
 function isJudged(found: Case, { step }: Deed): boolean {
-  const { call, kind, measure } = found.violation;
+  const { call, kind } = found.violation;
   if (step.type === "call") return call === undefined ? /charge|call/.test(kind ?? "") : call.route === step.route;
   if (call !== undefined || step.type !== "statement") return false;
-  const places = measure
-    ? [{ site: measure.site ?? measure.what }]
-    : wrongTallies(found).filter(({ source, isMain }) => source === "table" && isMain);
-  return step.writes.some((table) => places.some((one) => isInTable(one, table)));
+  return step.writes.some((table) => wrongSites(found).some((site) => isInTable({ site }, table)));
+}
+
+function wrongSites(found: Case): readonly string[] {
+  const { violation, history } = found;
+  if (violation.route) return violation.route.places;
+  const { site = violation.measure?.what } = measureOf(violation);
+  // The violation of a group stands for all that its trial leaves wrong.
+  const counted = wrongTallies(found).filter(
+    ({ source, isMain }) => source === "table" && (history.related || (isMain && !site)),
+  );
+  return [site ?? [], counted.map((one) => one.site)].flat();
 }

@@ -2,8 +2,7 @@
 import type { History } from "../../../model/run/history.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { Micros } from "../../../model/target/operation.ts";
-import { isConflict, isMismatch, isServerError } from "../responses/responses.ts";
-import { isConflictOrMismatch } from "../responses/responses.ts";
+import { isConflictOrMismatch, isServerError } from "../responses/responses.ts";
 
 /** When the credentials of a caller stopped working: every later request got 401. Null: they always worked. */
 export function credentialsLostAt(history: History): { readonly caller: string; readonly at: Micros } | null {
@@ -11,9 +10,7 @@ export function credentialsLostAt(history: History): { readonly caller: string; 
   for (const recorded of history.attempts) {
     const { attempt, outcome, invokedAt } = recorded;
     if (outcome.kind !== "responded" || isServerError(recorded)) continue;
-    const isRefused =
-      meantStatus(outcome) === 401 &&
-      !isConflictOrMismatch(history.contract, recorded);
+    const isRefused = meantStatus(outcome) === 401 && !isConflictOrMismatch(history.contract, recorded);
     if (!isRefused) lostAt.delete(attempt.caller);
     else if (!lostAt.has(attempt.caller)) lostAt.set(attempt.caller, invokedAt);
   }

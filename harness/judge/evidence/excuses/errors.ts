@@ -1,10 +1,9 @@
 /** The outcomes that need an explanation: server errors that the contract does not promise, and timeouts. */
 import type { History, Recorded } from "../../../model/run/history.ts";
+import type { Contract } from "../../../model/target/contract.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
 import { oncePerHistory } from "../once.ts";
-import { hasResponse, isConflict, isKeyRefused, isMismatch, isServerError } from "../responses/responses.ts";
-import { isConflictOrMismatch } from "../responses/responses.ts";
-import { type Contract } from "../../../model/target/contract.ts";
+import { hasResponse, isConflictOrMismatch, isKeyRefused, isServerError } from "../responses/responses.ts";
 
 export function isErrorOrTimeout(history: History, recorded: Recorded): boolean {
   return isTimeout(recorded) || isUnpromisedError(history, recorded);
@@ -33,7 +32,7 @@ export function mayStoreErrors(contract: Contract): boolean {
 /** Errors that may be replays, each with the equal error that its key got last. Empty if the contract stores no errors. */
 export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Recorded> => {
   const repeated = new Map<Recorded, Recorded>();
-if (!mayStoreErrors(history.contract)) return repeated;
+  if (!mayStoreErrors(history.contract)) return repeated;
   const last = new Map<string, Recorded>();
   for (const one of history.attempts) {
     if (!hasResponse(one) || !isUnpromisedError(history, one)) continue;

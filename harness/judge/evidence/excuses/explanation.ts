@@ -6,12 +6,11 @@ import type { History, Recorded } from "../../../model/run/history.ts";
 import { hasOutlivedLease } from "../../../model/run/retry-policy.ts";
 import { wasDeclined } from "../calls/declines.ts";
 import { isThrottledForAWhile } from "../keys/throttled.ts";
-import { isConflict, isMismatch, isServerError } from "../responses/responses.ts";
+import { isConflictOrMismatch, isServerError } from "../responses/responses.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";
 import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
-import { isConflictOrMismatch } from "../responses/responses.ts";
 
 const EXPLAINS = {
   /** A fault reached it, or a request that it waited behind. `fault-nature.ts` defines what each fault can reach. */
@@ -70,9 +69,5 @@ function hasRunOutOfTime({ contract }: History, recorded: Recorded): boolean {
 /** One of these statuses, in a response that the contract gives no other meaning. */
 function hasUnpromised({ contract }: History, recorded: Recorded, statuses: readonly number[]): boolean {
   const { outcome } = recorded;
-  return (
-    outcome.kind === "responded" &&
-    statuses.includes(outcome.status) &&
-    !isConflictOrMismatch(contract, recorded)
-  );
+  return outcome.kind === "responded" && statuses.includes(outcome.status) && !isConflictOrMismatch(contract, recorded);
 }

@@ -3,11 +3,10 @@ import type { BlockedKey } from "../../../model/run/blocked-key.ts";
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import { endsInTime, isFinal, isThrottled, isToldToWait } from "../../../model/run/retry-policy.ts";
 import { FAILED_TRIES_MIN } from "../../../model/run/tolerances.ts";
-import { isUnpromisedError } from "../excuses/errors.ts";
+import { isUnpromisedError, storesErrors } from "../excuses/errors.ts";
 import { CAUSED_BY_THE_RUN, explanationOf } from "../excuses/explanation.ts";
 import { oncePerHistory } from "../once.ts";
 import { isConflict, isSuccess } from "../responses/responses.ts";
-import { storesErrors } from "../excuses/errors.ts";
 
 export interface Outlook extends BlockedKey {
   /**
@@ -46,7 +45,7 @@ function outlookOf(history: History, { operation, attempts }: OperationRecord): 
   if (key === undefined || first === undefined || last === undefined) return null;
   if (endlessKeys.has(last.attempt.key ?? "") || (isThrottled(last.outcome) && !isConflict(contract, last)))
     return null;
-if (storesErrors(contract) && isUnpromisedError(history, last)) return null;
+  if (storesErrors(contract) && isUnpromisedError(history, last)) return null;
   return { ...key, first, last, fate: fateOf(history, key, tries, last) };
 }
 

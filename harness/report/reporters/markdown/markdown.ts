@@ -1,9 +1,9 @@
 /** The report for pull requests and job summaries. */
 
+import { contractText } from "../../contract-text.ts";
 import { isKeylessRun, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
-import { contractText } from "../../contract-text.ts";
 import { counted } from "../counted.ts";
 import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";

@@ -1,9 +1,9 @@
 /** The lines that both forms of the terminal report share: the title, the harms, the keys, and the verdict. */
 
 import { exitCodeOf } from "../../../core/exit.ts";
+import { contractText } from "../../contract-text.ts";
 import { isJoined, isKeylessRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { contractText } from "../../contract-text.ts";
 import { counted } from "../counted.ts";
 import { stateOf } from "../failures/known-text.ts";
 import { gapsOf } from "../gaps/gaps.ts";

@@ -27,7 +27,7 @@
       <skipped><![CDATA[no field was changed alone after its request had succeeded]]></skipped>
     </testcase>
     <testcase classname="reference.invariants" name="scopes-are-isolated: A key used by another caller, endpoint or query is treated as the contract says, and shows no other's answer" time="0">
-      <skipped><![CDATA[no key was used again with another user, endpoint or query]]></skipped>
+      <skipped><![CDATA[no key was used again with another caller, endpoint or query]]></skipped>
     </testcase>
     <testcase classname="reference.invariants" name="distinct-keys-stay-distinct: A key of its own is never taken for another one" time="0"/>
     <testcase classname="reference.invariants" name="missing-key-is-rejected: A request without a key is refused as the contract says" time="0">
