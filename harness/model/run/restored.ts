@@ -77,6 +77,8 @@ export interface TrialEnd {
   readonly expects?: readonly (readonly string[])[];
   /** Its fault or its hold came in the work after the response. */
   readonly isInJob?: true;
+  /** Until this time, in microseconds, its first request was held while the second one ran. */
+  readonly heldUntil?: number;
   /** The times that it stored were made older by this much, so that leases and delays have run out. */
   readonly agedMs?: number;
   /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial is accused. */

@@ -3,7 +3,12 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { levelOf } from "../../judge/trials/restored/assessment.ts";
-import { routeNotes, routeObstacles, routeQuestions } from "../../judge/trials/restored/route-notes.ts";
+import {
+  recordsOfRepeat,
+  routeNotes,
+  routeObstacles,
+  routeQuestions,
+} from "../../judge/trials/restored/route-notes.ts";
 import { assessmentsOf } from "../../judge/trials/restored/route-tallies.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
@@ -111,5 +116,7 @@ function resultOf(
   if (routeObstacles(group).length > 0 || levels.includes("failure")) return open("not decided");
   const rival = failures.find(({ partners }) => partners.includes(route));
   if (rival) return open(`it has a part in the failure of ${rival.name}`);
-  return { result: "pass", ...(answer === "allowed" && { reason: "allowed" }) };
+  if (answer === "allowed") return { result: "pass", reason: "allowed" };
+  const records = recordsOfRepeat(group);
+  return { result: "pass", ...(records.length > 0 && { reason: `but it adds a row to ${records.join(", ")}` }) };
 }

@@ -180,6 +180,22 @@ test("a race is not blamed on a read that has found its row, and only missed a n
   expect(advice?.facts).toEqual([expect.stringMatching(/^`select \* from orders` takes no lock/)]);
 });
 
+test.each([
+  ["id = ?", "guard-the-write"],
+  ["id = ? and status = ?", undefined],
+])("an update where %s that changes no row gives the repair %s", (condition, repair) => {
+  const [read, update] = ["select * from payments", `update payments set status = ? where ${condition}`];
+  const statements = [
+    [0, read],
+    [1, read],
+    [1, update],
+    [1, INSERT],
+    [0, update, { result: "0 rows" }],
+    [0, INSERT],
+  ] as const;
+  expect(failureOf({ ...RACE, statements })?.advice?.id).toBe(repair);
+});
+
 test("many routes that no journey reaches are one line in the short views", () => {
   const reportWith = (length: number) =>
     reportOfRoutes([{ ...PAY, unreached: Array.from({ length }, (_, index) => `POST /r${index}`) }]);

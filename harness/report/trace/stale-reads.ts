@@ -40,11 +40,7 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
     const isGuarded = own.filter(isStatement).some((one) => one.step.at <= at && guards(one, read.step));
     if (isGuarded || / for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
-    if (
-      !isOfJob &&
-      later.some((one) => isStatement(one) && isWrite(one) && !isChange(one) && canSee(read.step, one.step))
-    )
-      return [];
+    if (!isOfJob && later.some((one) => isStatement(one) && wasStopped(one) && canSee(read.step, one.step))) return [];
     // Two runs of a job may share a process. Then both have found the row before either has written it.
     const twin = statements.find(({ step }) => isOfJob && step.at > at && step.text === text && rowsOf(step));
     const missed = statements.find((one) => {
@@ -69,4 +65,10 @@ function guards(earlier: Deed<TracedStatement>, read: TracedStatement): boolean 
   // Such a lock lets the other one go on with another row.
   if (isLock(earlier)) return !text.includes("skip locked") || [...reads, ...writes].some(isRead);
   return isChange(earlier) && transaction === read.transaction && writes.some(isRead);
+}
+
+/** MySQL also counts no row for an update by id that sets the values which are there. */
+function wasStopped(deed: Deed<TracedStatement>): boolean {
+  const { text, hasFailed } = deed.step;
+  return isWrite(deed) && !isChange(deed) && (Boolean(hasFailed) || !/^update .* where [\w.]+ ?= ?\?$/.test(text));
 }

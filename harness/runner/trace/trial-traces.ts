@@ -70,7 +70,7 @@ export class TrialTraces implements Disposable {
         ...trial,
         plan: JSON.parse(text) as TrialPlan,
         hasOneDatabase,
-        ...(play && { trace: this.#traceOf(play) }),
+        ...(play && { trace: this.#traceOf(play, trial.end.heldUntil) }),
       };
     });
     return { ...group, trials };
@@ -112,7 +112,7 @@ export class TrialTraces implements Disposable {
     this.#played.add(plan.words);
   }
 
-  #traceOf({ heard, scenario, flights }: HeardPlay): Trace {
+  #traceOf({ heard, scenario, flights }: HeardPlay, heldUntil = 0): Trace {
     const isInFlight = ({ at, replica, worker }: TracedStep): boolean =>
       worker === undefined &&
       [...flights.values()].some(
@@ -132,8 +132,17 @@ export class TrialTraces implements Disposable {
     };
     const units = [...grouped(all, (step) => (step.type === "call" ? step : step.transaction)).values()];
     const kept = new Set(units.filter(isTelling).flat());
+    // While the first request is held, only the second one can send something from their process.
+    const [[, first] = [], [rival = "", second] = []] = flights;
+    const isOfRival = ([{ at }]: (typeof units)[number]): boolean =>
+      second !== undefined &&
+      second.replica === first?.replica &&
+      second.from <= at &&
+      at < Math.min(heldUntil, second.until);
+    const ofRival = new Set(units.filter(isOfRival).flat());
     const steps = all
       .filter((step) => kept.has(step))
+      .map((step) => (ofRival.has(step) && !isPoll(step) ? { ...step, names: [rival] } : step))
       .map((step) => (isPoll(step) ? { ...step, isBackground: true as const } : step));
     const isCut = heard.isCut || steps.length > STEPS_MAX;
     return { steps: steps.slice(0, STEPS_MAX), isCut, isAlone: true, ...storesOf(this.#stage), logs: [] };

@@ -58,6 +58,17 @@ export function questionedRepeat(group: RestoredGroup): StateDifference | undefi
     );
 }
 
+/** The tables in which a repeat adds a row, although it counts as changing nothing. */
+export function recordsOfRepeat(group: RestoredGroup): readonly string[] {
+  const { name, restored, rules } = group;
+  const [once, twice] = [cleanOf(group, [name]), cleanOf(group, [name, name])];
+  if (!once || !twice || restored.repeat?.effect !== "changes-nothing") return [];
+  const added = differencesBetween(twice.end.changes, once.end.changes, restored.varying)
+    .filter((one) => one.side === "extra" && one.change.kind === "insert" && !isListedIn(rules.ignore, one))
+    .map(({ change }) => change.place);
+  return [...new Set(added)].filter((place) => !restored.ofEachRequest?.includes(place));
+}
+
 export function routeQuestions(group: RestoredGroup): readonly Question[] {
   const [{ restored }, again] = [group, questionedRepeat(group)];
   if (again === undefined) return [];

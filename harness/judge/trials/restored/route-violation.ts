@@ -5,6 +5,7 @@ import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts
 import { type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { repeatInWords } from "../../../model/target/journeys.ts";
+import { senseOfTable } from "../../footprints/usual-names.ts";
 import { type Assessment, isSurplus } from "./assessment.ts";
 import { isCountOfRequests, isOtherAmount, isState } from "./cell-senses.ts";
 import { amountsOf, routeLineOf } from "./route-tallies.ts";
@@ -69,11 +70,13 @@ export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): rea
 /** A call or an amount tells a reader most. */
 function rankOf(difference: StateDifference, harm: Harm): number {
   const { change, side, column = "" } = difference;
+  const mayBeLog = senseOfTable(change.place) === "maybe-log";
   const traits = [
     change.kind === "call" && side !== "other",
     isOtherAmount(difference) && !isCountOfRequests(difference),
     isState(column),
-    side !== "other",
+    side !== "other" && !mayBeLog,
+    !mayBeLog,
     true,
   ];
   return traits.indexOf(true) + (harm === "twice" && !isSurplus(difference) ? traits.length : 0);

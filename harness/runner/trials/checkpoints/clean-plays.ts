@@ -27,6 +27,8 @@ interface Manner extends Pick<RestoreOptions, "skipsIds"> {
   /** Each request waits for the jobs of the one before it. */
   readonly isPatient?: boolean;
   readonly agedMs?: number | undefined;
+  /** It waits this long in real time, in which delayed jobs of the checkpoint become due. */
+  readonly waitsMs?: number;
 }
 
 export interface CleanPlay {
@@ -90,6 +92,7 @@ export class CleanPlays implements PlaySetting {
     const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
     const play = await this.send(plan, (one) => takeSteps(one, manner.isPatient ? POLL_MS_MAX : 0), manner);
     await this.lookBeforeJobs(play);
+    if (manner.waitsMs) await sleep(manner.waitsMs, undefined, { signal: this.tools.stage.signal });
     await this.target.settle(this.quietMs, manner.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     const { agedMs } = manner;
     for (const ms of agedMs === undefined ? [] : new Set([Math.min(AGES_MS.lease, agedMs), agedMs])) {

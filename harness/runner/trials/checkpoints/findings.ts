@@ -5,6 +5,8 @@ import { membersIn } from "../../../plan/trials/trial-steps.ts";
 
 /** One cause leaves many different states. So many are confirmed for each kind of trial. */
 const FAILURES_MAX = 3;
+/** A busy machine makes fewer trials miss their job. */
+const MISSED_JOBS_MIN = 4;
 
 interface FailedPlan {
   readonly plan: TrialPlan;
@@ -17,7 +19,18 @@ export class Findings {
   /** The numbers of effects after which an error has ended the request as a kill would. */
   readonly stops = new Set<number>();
   readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
+  readonly #inJob = { reached: 0, missed: 0 };
   #failures: FailedPlan[] = [];
+
+  /** Most holds and faults did not reach the job, so it is not tested. */
+  get hasMissedJob(): boolean {
+    const { reached, missed } = this.#inJob;
+    return missed >= MISSED_JOBS_MIN && missed > reached;
+  }
+
+  noteTry(plan: TrialPlan, isReached: boolean): void {
+    if (isInJob(plan)) this.#inJob[isReached ? "reached" : "missed"] += 1;
+  }
 
   /** An earlier trial of its family has ended like this. */
   has(plan: TrialPlan, { level, sites }: TrialReview): boolean {

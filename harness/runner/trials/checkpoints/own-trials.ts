@@ -21,6 +21,9 @@ import { isInJob } from "./findings.ts";
 import { isWrong } from "./play-end.ts";
 import type { RestoredRun } from "./restored-run.ts";
 
+/** For a quick run of a route that needs a restart before each play. */
+const BURSTS_WITH_RESTARTS = 2;
+
 export interface Extent {
   readonly isQuick: boolean;
   /** A quick run tests a job once, however many routes start it. */
@@ -56,8 +59,10 @@ export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<v
   await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
 }
 
-export async function tryBursts(run: RestoredRun): Promise<void> {
-  if (!run.hasFailed("interleaving")) await tryAll(run, burstTrials(await handlerOf(run, run.name)));
+export async function tryBursts(run: RestoredRun, { isQuick }: Extent): Promise<void> {
+  if (run.hasFailed("interleaving")) return;
+  const bursts = burstTrials(await handlerOf(run, run.name));
+  await tryAll(run, isQuick && run.plays.restoring.restarts ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
 }
 
 export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
@@ -110,9 +115,13 @@ export async function tryHolds(
 /** No proxy hears SQLite, so a write there is known by what it does to its table. */
 async function tryUnheardWrites(run: RestoredRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
-  const writes = changes.flatMap(({ place, kind }) =>
-    kind === "call" || isPattern(place) ? [] : { place, verb: kind },
-  );
+  const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
+  const writes = changes.flatMap(({ place, kind }) => {
+    if (kind === "call" || isPattern(place)) return [];
+    // In a table without a key, a changed row looks like a deleted one and a new one.
+    const verbs = kind === "delete" && has(place, "insert") ? ([kind, "update"] as const) : [kind];
+    return verbs.map((verb) => ({ place, verb }));
+  });
   if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
   if (run.plays.tools.stage.running.controls.sqlite === undefined) {
     if (!points.some(({ at }) => at.kind === "write"))

@@ -187,5 +187,6 @@ class Rival {
         4 * tookMs,
       ),
     );
+    if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
   }
 }

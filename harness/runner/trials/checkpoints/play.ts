@@ -102,7 +102,7 @@ export class Play {
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     this.setting.tools.stage.signal.throwIfAborted();
     const read = names.flatMap((name, at) =>
-      outcomes[at] ? readResponse(name, outcomes[at], this.setting.requestOf(name).response, isFaulted) : [],
+      outcomes[at] ? readResponse(this.setting.requestOf(name), outcomes[at], isFaulted) : [],
     );
     this.isHanging = performance.now() - from >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
     this.outcomes.push(...outcomes);

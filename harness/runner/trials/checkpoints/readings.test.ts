@@ -21,5 +21,24 @@ test.each([
   ["an unusual 202", got(201), got(202), "unknown"],
   ["a server error", got(201), got(503), "unknown"],
 ])("%s is read by the recorded response", (_, recorded, response, reading) => {
-  expect(readResponse("A", response, recorded, false).reading).toBe(reading);
+  expect(readResponse({ name: "A", response: recorded }, response, false).reading).toBe(reading);
+});
+
+const RESULT = '{"code":0,"data":{"id":7,"total":5}}';
+
+test.each([
+  ["another code without the result", {}, '{"code":17,"data":"kaputt"}', "unknown"],
+  ["the same code without the result", {}, '{"code":0,"data":null}', "success"],
+  ["a claim that the work was done before", {}, '{"alreadyPaid":true}', "success"],
+  ["an error that a client reads", {}, '{"error":"no database"}', "refusal"],
+  [
+    "an error that the sender of a webhook ignores",
+    { onceBy: "event", key: "evt_1" },
+    '{"error":"no database"}',
+    "success",
+  ],
+] as const)("after a fault, a 200 with %s", (_, promise, text, reading) => {
+  expect(readResponse({ name: "A", response: got(200, RESULT), ...promise }, got(200, text), true).reading).toBe(
+    reading,
+  );
 });

@@ -1,6 +1,6 @@
 /** What a response tells its client. The recorded response shows what a success looks like on this route. */
 import { bodyFields } from "../../../model/client/request-fields.ts";
-import type { Reading, ReadResponse } from "../../../model/run/restored.ts";
+import type { OnceBy, Reading, ReadResponse } from "../../../model/run/restored.ts";
 import { SAYS_NO } from "../../../model/target/english-words.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
@@ -13,11 +13,19 @@ const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
 const IDS_MAX = 8;
 const FAILED_STATUS = /"(status|result)"\s*:\s*"(error|fail)/i;
 
+/** A request of a recording, and what it got there. */
+interface Recorded {
+  readonly name: string;
+  readonly response: Responded;
+  readonly onceBy?: OnceBy | undefined;
+  readonly key?: string | undefined;
+}
+
 /** `isFaulted`: a fault has hit this try. */
-export function readResponse(member: string, outcome: Outcome, recorded: Responded, isFaulted: boolean): ReadResponse {
+export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: boolean): ReadResponse {
+  const member = recorded.name;
   if (outcome.kind !== "responded") return { member, reading: "unknown", status: 0 };
-  const found = readingOf(outcome, recorded);
-  const reading = found === "success" && isFaulted && mayHideError(outcome, recorded) ? "unknown" : found;
+  const reading = isFaulted ? readingUnderFault(outcome, recorded) : readingOf(outcome, recorded.response);
   const hasResult = reading === "success" && outcome.status !== 202;
   return { member, reading, status: meantStatus(outcome), ...(hasResult && { ids: idsIn(outcome) }) };
 }
@@ -29,6 +37,24 @@ export function readingOf(response: Responded, recorded: Responded): Reading {
   if (status >= 500 || isUnusual(saysInProgress) || isUnusual((one) => one.status === 202)) return "unknown";
   // A form that comes back, or a redirect to another page, is a refusal.
   return status >= 400 || isUnusual(saysNo) || !isSamePage(response, recorded) ? "refusal" : "success";
+}
+
+function readingUnderFault(response: Responded, { response: usual, onceBy, key }: Recorded): Reading {
+  // The sender of a webhook reads only the status, so it does not come again after an error inside a 200.
+  if (onceBy === "event" && key !== undefined && response.status < 300) return "success";
+  const found = readingOf(response, usual);
+  const isDoubtful = mayHideError(response, usual) || (onceBy === undefined && lacksResult(response, usual));
+  return found === "success" && isDoubtful ? "unknown" : found;
+}
+
+/** An outer field has another value, and most of the result is missing. That is an error in any language. */
+function lacksResult(response: Responded, recorded: Responded): boolean {
+  const [found, usual] = [bodyFields(response.body.text, ""), [...bodyFields(recorded.body.text, "")]];
+  const kept = usual.filter(([name]) => found.has(name));
+  return (
+    2 * kept.length <= usual.length &&
+    kept.some(([name, value]) => /^\/\w+$/.test(name) && found.get(name) !== value && found.get(name) !== "null")
+  );
 }
 
 /** One part may be the name of a new object, which the recorded page then has too. */

@@ -133,6 +133,7 @@ export class RestoredRun {
     if (findings.hasEnoughLike(plan)) return null;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
+    findings.noteTry(plan, first !== null);
     if (first === null) {
       this.missedTrials.add(plan.words);
       return null;
@@ -176,7 +177,7 @@ export class RestoredRun {
     const { play } = second;
     const { target, tools } = this.plays;
     const ended = await target.checkpoint();
-    const jobs = jobsIn(ended);
+    const [jobs, hasMetJob] = [jobsIn(ended), target.gate.job.worker !== undefined];
     const mayRecover = plan.kind === "fault" && !second.review.hasSurplus && !tools.stage.target.file.work?.comesBackMs;
     const slowPoll =
       mayRecover &&
@@ -193,6 +194,7 @@ export class RestoredRun {
     const places = play.end.changes.flatMap((one) => (target.noise.mayBeOfTimer(one) ? one.place : []));
     if (second.review.places.length > 0 && second.review.places.every((place) => places.includes(place)))
       await this.plays.listenForTimers(Math.min(TIMER_TIMES * (ended.atMs - play.base.atMs), PATIENT_POLL_MS_MAX));
+    if (hasMetJob) await this.#waitAsLong(second, ended.atMs - play.base.atMs);
     const review = await this.#reviewInFull(second);
     if (!isWrong(review)) return;
     const healedBy =
@@ -200,6 +202,15 @@ export class RestoredRun {
     if (healedBy) play.end.healedBy = healedBy;
     else if (!this.findings.hasFailedLike(plan))
       Object.assign(play.end, await conditionsOf(plan, this.plays, (other) => this.#fails(other)));
+  }
+
+  /** What no clean play writes may be the delayed job of an earlier request. A clean play of the same length has it too. */
+  async #waitAsLong(second: Played, waitsMs: number): Promise<void> {
+    const { trial, end } = second.play;
+    const { places, nearest } = await this.#reviewInFull(second);
+    const usual = new Set(this.plays.trials[0]?.end.changes.map(({ place }) => place));
+    if (isWrong(this.#review(second.play)) && places.some((place) => !usual.has(place)))
+      await this.plays.of(nearest, trial.plan, { isPatient: true, waitsMs, agedMs: end.agedMs });
   }
 
   /** Undefined: it was not reached. */

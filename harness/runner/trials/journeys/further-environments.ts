@@ -26,7 +26,7 @@ export class FurtherEnvironments {
   readonly #runs: (Promise<unknown> | undefined)[] = [];
   readonly #starting = new Set<AbortController>();
   readonly #all = new AbortController();
-  readonly #groups = new Map<JourneyRun, readonly RestoredGroup[]>();
+  readonly #records = new Map<JourneyRun, () => readonly RestoredGroup[]>();
 
   constructor(first: JourneyRun, isQuick: boolean) {
     this.#first = first;
@@ -54,11 +54,15 @@ export class FurtherEnvironments {
     }
   }
 
-  /** Resolves to what they have recorded. `isDone`: no phase is left, so they may still look for lines of code. */
-  async end(isDone: boolean): Promise<readonly RestoredGroup[]> {
+  /** What they have recorded so far. */
+  get groups(): readonly RestoredGroup[] {
+    return [...this.#records.values()].flatMap((records) => records());
+  }
+
+  /** `isDone`: no phase is left, so they may still look for lines of code. */
+  async end(isDone: boolean): Promise<void> {
     for (const one of isDone ? this.#starting : [this.#all]) one.abort();
     await Promise.all(this.#runs);
-    return [...this.#groups.values()].flat();
   }
 
   async #help(tools: TrialTools, onReady: () => void): Promise<void> {
@@ -76,9 +80,9 @@ export class FurtherEnvironments {
           ? traces.addedTo(recordOf(journey, one))
           : [],
       );
-    await new PhaseRunner(first, routes, this.#isQuick)
-      .run(PHASES.filter(({ needsFirstEnvironment }) => !needsFirstEnvironment))
-      .finally(() => this.#groups.set(journey, records()));
-    this.#groups.set(journey, await withJourneyLines(records(), journey, this.#isQuick));
+    this.#records.set(journey, records);
+    await new PhaseRunner(first, routes, this.#isQuick).run(PHASES.filter((one) => !one.needsFirstEnvironment));
+    const withLines = await withJourneyLines(records(), journey, this.#isQuick);
+    this.#records.set(journey, () => withLines);
   }
 }

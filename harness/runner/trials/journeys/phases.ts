@@ -26,7 +26,7 @@ export interface ListedPhase {
 export const PHASES: readonly ListedPhase[] = [
   { title: "repeats", play: ({ run }) => tryRepeat(run), isBasic: true, needsFirstEnvironment: true },
   { title: "held duplicates", play: ({ run }, extent) => tryDuplicates(run, extent) },
-  { title: "bursts", play: ({ run }) => tryBursts(run), isBasic: true, needsFirstEnvironment: true },
+  { title: "bursts", play: ({ run }, extent) => tryBursts(run, extent), isBasic: true, needsFirstEnvironment: true },
   { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },
   { title: "lost responses", play: ({ run }) => tryLostResponse(run), needsFirstEnvironment: true },
   { title: "late repeats", play: tryLateRepeats, isBasic: true },

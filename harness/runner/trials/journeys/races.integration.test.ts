@@ -45,12 +45,12 @@ for (;; await new Promise((go) => setTimeout(go, 50)))
 const SMOKE = `for (const path of ["/payments", "/rewards"])
   await fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: '{"amount":5}', headers: { "webhook-id": crypto.randomUUID() } });`;
 
-async function run(name: string, LOCK: string) {
+async function run(name: string, LOCK: string, replicas = 2, ...flags: string[]) {
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", LOCK };
-  const start = { command: "exec node server.mjs", env, ready: "GET /", sandbox: true };
+  const start = { command: "exec node server.mjs", env, ready: "GET /", replicas, sandbox: true };
   const target = JSON.stringify({ name, start, journeys: { smoke: { command: "node smoke.mjs" } } });
   const directory = await temporaryFiles({ "server.mjs": SERVER, "smoke.mjs": SMOKE, "target.yaml": target });
-  const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out"], {
+  const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out", ...flags], {
     directory,
   });
   const report: Report = JSON.parse(await readFile(join(directory, "out", "report.json"), "utf8"));
@@ -70,4 +70,13 @@ test("a race for a distant limit fails, and so does a race of two jobs", async (
 test("with locks, both races pass", async () => {
   const { code, output } = await run("locked-races", "for update");
   expect(code, output).toBe(0);
+}, 180_000);
+
+test("in one process, each step of a held race has its request", async () => {
+  const { output, violations } = await run("broken-process", " ", 1, "--route", "/payments");
+  expect(
+    violations.map(({ advice }) => advice?.id),
+    output,
+  ).toEqual(["guard-the-write"]);
+  expect(output).not.toContain("A or B");
 }, 180_000);

@@ -10,13 +10,16 @@ import type { JourneyRun } from "./journey-run.ts";
 import { PHASES } from "./phases.ts";
 
 const UNFINISHED = "the run ended before its last trial";
+const MISSED_JOB =
+  "most trials did not reach its job. Let the worker poll at least once a second in tests, without a backoff";
 
 /** `isWhole`: the route was meant to get all phases. */
 export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhole = true): RestoredGroup {
   const { secrets, running, target } = journey.tools.stage;
   const group = run.record();
   const isUnfinished = isWhole && journey.agenda.doneOn(run.name).size < PHASES.length;
-  const notTested = group.restored.notTested ?? (isUnfinished ? UNFINISHED : undefined);
+  const gap = isUnfinished ? UNFINISHED : run.findings.hasMissedJob ? MISSED_JOB : undefined;
+  const notTested = group.restored.notTested ?? gap;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
     .filter(({ result }) => result === "undeclared")

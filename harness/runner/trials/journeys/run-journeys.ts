@@ -1,5 +1,6 @@
 /** Records each journey of the target file, and makes a group of each of its requests that writes. */
 
+import { addAbortListener } from "node:events";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import { TrialTraces } from "../../trace/trial-traces.ts";
 import { RestorableTarget } from "../checkpoints/restorable-target.ts";
@@ -35,6 +36,20 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     const further = new FurtherEnvironments(journey, isQuick);
+    const records = () => [...journey.routes.values()].map((route) => traces.addedTo(recordOf(journey, route, !only)));
+    let isSaved = false;
+    const save = (own: readonly RestoredGroup[]): void => {
+      if (isSaved) return;
+      isSaved = true;
+      const others = further.groups;
+      for (const one of own) {
+        const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
+        groups.push(group);
+        stage.journal.record({ type: "related", at: stage.now(), scenario, group });
+      }
+    };
+    // An interrupted run does not wait for a trial or an environment that ends slowly.
+    using _ = addAbortListener(stage.signal, () => save(records()));
     let getsLines = false;
     try {
       if (chosen?.isSurvey) await journey.survey();
@@ -46,16 +61,11 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
       }
       getsLines = !chosen?.isSurvey;
     } finally {
-      const records = [...journey.routes.values()].map((route) => traces.addedTo(recordOf(journey, route, !only)));
-      const [own, others] = await Promise.all([
-        getsLines ? withJourneyLines(records, journey, isQuick) : records,
+      const [own] = await Promise.all([
+        getsLines ? withJourneyLines(records(), journey, isQuick) : records(),
         further.end(getsLines),
       ]);
-      for (const one of own) {
-        const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
-        groups.push(group);
-        stage.journal.record({ type: "related", at: stage.now(), scenario, group });
-      }
+      save(own);
     }
     if (!only && !chosen?.routes && journey.routes.size === 0 && !choice.spares.has(name)) throw noWriter(name, target);
   };
