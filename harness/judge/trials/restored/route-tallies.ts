@@ -57,11 +57,8 @@ function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment
   const weighty = differences.filter(({ level }) => level !== "note");
   const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
   const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, clean, first));
-  const executions = response?.level === "failure" ? response.executions : 1;
-  return [
-    ...ofState,
-    { source: "query", site: group.name, least: executions, most: executions, isProof: true, isMain: false },
-  ];
+  const work = response?.level === "failure" ? response.work : "equal";
+  return [...ofState, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
 }
 
 function tallyOf(group: RestoredGroup, trial: RestoredTrial, clean: RestoredTrial, weighed: WeighedDifference): Tally {

@@ -11,7 +11,7 @@ import {
 } from "../../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../../model/run/tolerances.ts";
 import { isListed } from "../../../model/run/writes.ts";
-import { senseOfColumn, senseOfTable } from "../../footprints/usual-names.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../footprints/usual-names.ts";
 import { amountsIn, isBookkeeping, isCountOfRequests, isOtherAmount, isState, recordsFailure } from "./cell-senses.ts";
 import { cleanOf, playsFor } from "./right-ends.ts";
 
@@ -91,10 +91,7 @@ export function isBookkeepingBesideEffect(group: RestoredGroup, { change, column
 }
 
 function isNamedAsRecord(place: string): boolean {
-  if (/^[A-Z]+ /.test(place)) return false;
-  return (
-    ["keys", "log", "housekeeping"].includes(senseOfTable(place)) || /webhook_?(event|receipt)|processed/i.test(place)
-  );
+  return !/^[A-Z]+ /.test(place) && isRecordTable(place);
 }
 
 /** A late event may rightly do less, or other things. It must not undo what the request before it has set. */

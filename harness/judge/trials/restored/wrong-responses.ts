@@ -2,16 +2,16 @@
 import type { ReadResponse } from "../../../model/run/restored.ts";
 import { differencesBetween } from "../../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
-import type { Told } from "../../ledger/harm.ts";
+import type { Told, WEIGHTS } from "../../ledger/harm.ts";
 import { isOtherAmount, recordsFailure } from "./cell-senses.ts";
 import { cleanOf, countOf } from "./right-ends.ts";
 import { type Comparison, isRecordBesideEffect, type Weight } from "./weight.ts";
 
 export interface WrongResponse extends Weight {
   readonly kind: ViolationKind;
-  /** For the ledger: what the client believes, and how many executions the trial shows. */
+  /** For the ledger: what the client believes, and how the work compares with one execution. */
   readonly told: Told;
-  readonly executions: number;
+  readonly work: keyof typeof WEIGHTS;
   readonly found: string;
   readonly expected: string;
 }
@@ -38,7 +38,7 @@ function replayOfOtherRequest({ group, trial }: Comparison): WrongResponse | nul
     level: group.restored.onceBy[group.name] === "header" || group.restored.answer === "once" ? "failure" : "note",
     kind: "not-refused",
     told: "success",
-    executions: 0,
+    work: "lacking",
     found: "a different request with a used key gets a success, and is not executed",
     expected: "a refusal",
   };
@@ -54,7 +54,7 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
     // That is how this route says "already done".
     if (status === repeat?.status) return null;
     const found = "the work is done, but no retry is told so";
-    return { ...refusal, level: isStrict ? "failure" : "note", kind: "refused-despite-effect", executions: 1, found };
+    return { ...refusal, level: isStrict ? "failure" : "note", kind: "refused-despite-effect", work: "equal", found };
   }
   const left = differencesBetween(trial.end.changes, [], varying);
   const isCleanFailure =
@@ -67,7 +67,7 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
     ...refusal,
     level: isCleanFailure || trial.end.healedBy || (!isStrict && left.length === 0) ? "note" : "failure",
     kind: isRight ? "valid-request-refused" : "refused-after-partial-effect",
-    executions: 0,
+    work: "lacking",
     found: `the work is ${isRight ? "not" : "only half"} done, and every retry is refused`,
   };
 }
@@ -79,7 +79,7 @@ function tooManySuccesses({ group: { restored }, trial }: Comparison, isRight: b
     level: isRight && areDeletes ? "note" : "failure",
     kind: "extra-effect",
     told: "success",
-    executions: 2,
+    work: "surplus",
     found: "the requests get responses that no order of them gets",
     expected: "the successes and refusals of one order",
   };
@@ -100,7 +100,7 @@ function otherResults({ group, trial }: Comparison): WrongResponse | null {
     level: "failure",
     kind: "several-results",
     told: "success-and-refusal",
-    executions: 1,
+    work: "equal",
     found: `two successes for one key differ in ${field}`,
     expected: "the same result in each success",
   };
@@ -114,7 +114,7 @@ function serverError({ group, trial }: Comparison): WrongResponse | null {
     level: trial.kind === "repeat" && group.name in group.restored.onceBy ? "failure" : "note",
     kind: "server-error",
     told: "success-and-refusal",
-    executions: 1,
+    work: "equal",
     found: `a request gets ${error.status || "no response"} without a fault`,
     expected: "a success or a refusal",
   };
