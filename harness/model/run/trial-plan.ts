@@ -92,4 +92,6 @@ export interface RaisedAmount {
 export interface NearLimit {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
+  /** Each request acts on its own one of so many objects. With two, there need not be a limit. */
+  readonly objects?: number;
 }

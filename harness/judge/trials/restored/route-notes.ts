@@ -10,6 +10,7 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
+import { isRecordTable } from "../../footprints/usual-names.ts";
 import { reviewTrial } from "./assessment.ts";
 import { isCountOfRequests, isOtherAmount, isTally } from "./cell-senses.ts";
 import { cleanOf } from "./right-ends.ts";
@@ -109,15 +110,19 @@ function unsaved({ restored: { isUnsaved, route } }: RestoredGroup): readonly st
   return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
 }
 
-/** Not every client retries. */
+/** Not every client retries. One with a key does, so there only deleted rows count. */
 function halfDone(group: RestoredGroup): readonly string[] {
-  const deletesIn = (changes: RestoredGroup["trials"][number]["end"]["changes"] = []): number =>
-    changes.filter(({ kind }) => kind === "delete").length;
-  const due = deletesIn(cleanOf(group, [group.name])?.end.changes);
-  const trial = group.trials.find(({ end }) => deletesIn(end.beforeRetry) > 0 && deletesIn(end.beforeRetry) < due);
+  const kinds = group.name in group.restored.onceBy ? ["delete"] : ["delete", "update"];
+  const rowsIn = (changes: RestoredGroup["trials"][number]["end"]["changes"] = []): number =>
+    changes.filter(({ kind, place }) => kinds.includes(kind) && (kind === "delete" || !isRecordTable(place))).length;
+  const { changes, beforeJobs = changes } = cleanOf(group, [group.name])?.end ?? {};
+  const due = rowsIn(beforeJobs);
+  const trial = group.trials.find(
+    ({ end, fault }) => fault && rowsIn(end.beforeRetry) > 0 && rowsIn(end.beforeRetry) < due,
+  );
   if (trial === undefined) return [];
   return [
-    `after ${trial.words}, the client gets an error, but ${deletesIn(trial.end.beforeRetry)} of ${due} rows are deleted. The work stays half done until a retry`,
+    `after ${trial.words}, the client gets an error, but ${rowsIn(trial.end.beforeRetry)} of ${due} rows are deleted or changed. The work stays half done until a retry`,
   ];
 }
 

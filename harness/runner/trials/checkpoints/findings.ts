@@ -22,6 +22,10 @@ export class Findings {
   readonly #inJob = { reached: 0, missed: 0 };
   #failures: FailedPlan[] = [];
 
+  get failureCount(): number {
+    return this.#failures.length;
+  }
+
   /** Most holds and faults did not reach the job, so it is not tested. */
   get hasMissedJob(): boolean {
     const { reached, missed } = this.#inJob;

@@ -63,7 +63,8 @@ export async function playToTheEnd(play: Play, ending: Ending): Promise<TrialRev
 
   if (["fault", "order", "early"].includes(kind) && play.open.length > 0) {
     await target.settle(quietMs);
-    if ((await play.look()).some((one) => one.kind === "delete")) play.end.beforeRetry = play.end.changes;
+    if ((await play.look()).some((one) => one.kind === "delete" || one.kind === "update"))
+      play.end.beforeRetry = play.end.changes;
     await retry(play.open);
   }
   let review = await again(await look());

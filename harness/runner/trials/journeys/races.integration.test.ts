@@ -13,6 +13,7 @@ import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on("error", () => {});
 await pool.query(\`create table if not exists wallets (id int primary key, balance int);
   create table if not exists members (id int primary key, points int);
+  create table if not exists bills (id uuid primary key, state text);
   create table if not exists keys (key text primary key);
   create table if not exists rewards (id serial primary key, points int);
   insert into wallets values (1, 10000) on conflict do nothing; insert into members values (1, 0) on conflict do nothing\`);
@@ -24,14 +25,17 @@ async function inTransaction(work) {
 }
 createServer(async (request, response) => {
   if (request.method === "GET") return response.end();
-  const { amount } = await json(request);
+  const { amount, bill } = await json(request);
+  const id = request.headers["webhook-id"];
   response.statusCode = await inTransaction(async (row) => {
-    if (!(await row("insert into keys values ($1) on conflict do nothing returning key", [request.headers["webhook-id"]]))) return 200;
+    if (!(await row("insert into keys values ($1) on conflict do nothing returning key", [id]))) return 200;
     if (request.url === "/rewards") return row("insert into rewards (points) values ($1)", [amount]).then(() => 200);
+    if (request.url === "/bills") return row("insert into bills values ($1, 'open')", [id]).then(() => 200);
+    if (bill && !(await row("update bills set state = 'paid' where id = $1 and state = 'open' returning id", [bill]))) return 409;
     if ((await row("select balance from wallets " + process.env.LOCK)).balance < amount) return 402;
     return row("update wallets set balance = balance - $1", [amount]).then(() => 200);
   });
-  response.end("{}");
+  response.end(JSON.stringify({ id }));
 }).listen(process.env.PORT, "127.0.0.1");
 for (;; await new Promise((go) => setTimeout(go, 50)))
   await inTransaction(async (row) => {
@@ -42,8 +46,12 @@ for (;; await new Promise((go) => setTimeout(go, 50)))
     return row("delete from rewards where id = $1", [job.id]).then(() => 200);
   });`;
 
-const SMOKE = `for (const path of ["/payments", "/rewards"])
-  await fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: '{"amount":5}', headers: { "webhook-id": crypto.randomUUID() } });`;
+const SMOKE = `const post = (path, body) =>
+  fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: JSON.stringify(body), headers: { "webhook-id": crypto.randomUUID() } })
+    .then((one) => one.json());
+await post("/payments", { amount: 5 });
+await post("/rewards", { amount: 5 });
+await post("/settlements", { amount: 3000, bill: (await post("/bills", {})).id });`;
 
 async function run(name: string, LOCK: string, replicas = 2, ...flags: string[]) {
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", LOCK };
@@ -57,17 +65,19 @@ async function run(name: string, LOCK: string, replicas = 2, ...flags: string[])
   return { code, output: stdout + stderr, directory, violations: report.invariants.flatMap((one) => one.violations) };
 }
 
-test("a race for a distant limit fails, and so does a race of two jobs", async () => {
+test("races fail for a distant limit, for two jobs, and for two objects", async () => {
   const { output, violations, directory } = await run("broken-races", " ");
-  const [overdraft, lostPoints] = [/amount 2560.*wallets.balance is -240/, /background write.*members.points is 5/].map(
-    (words) => violations.find(({ message }) => words.test(message)),
-  );
-  expect([overdraft?.advice?.id, lostPoints?.advice?.id], output).toEqual(["guard-the-write", "guard-the-write"]);
-  const replay = await idemproof(["replay", "out/report.json", overdraft?.id ?? "", "--times", "1"], { directory });
-  expect(replay.code, replay.stdout + replay.stderr).toBe(1);
+  const causes = [/amount 2560.*balance is -240/, /background write.*points is 5/, /for object 4.*balance is -2005/];
+  for (const words of causes) {
+    const { id = "", advice } = violations.find(({ message }) => words.test(message)) ?? {};
+    expect(advice?.id, `${words} in ${output}`).toBe("guard-the-write");
+    if (words !== causes[0]) continue;
+    const replay = await idemproof(["replay", "out/report.json", id, "--times", "1"], { directory });
+    expect(replay.code, replay.stdout + replay.stderr).toBe(1);
+  }
 }, 180_000);
 
-test("with locks, both races pass", async () => {
+test("with locks, these races pass", async () => {
   const { code, output } = await run("locked-races", "for update");
   expect(code, output).toBe(0);
 }, 180_000);

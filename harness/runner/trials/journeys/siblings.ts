@@ -13,7 +13,14 @@ const FIELDS_MAX = 3;
 const FREE_PART = /(?<=^[a-z\d]+)[a-z\d]{2}(?![a-z\d])/i;
 
 /** `number`: from 1. */
-export type Siblings = (number: number) => FixedRequest;
+type Siblings = (number: number) => FixedRequest;
+
+/** So many requests of one kind, and the checkpoint on which they can be sent. */
+export interface Series {
+  readonly nth: Siblings;
+  readonly length: number;
+  readonly from: { readonly story?: string };
+}
 
 /** Null: there is no way to make one, or no check that two of them could both pass. */
 export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> {

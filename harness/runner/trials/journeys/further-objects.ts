@@ -1,0 +1,100 @@
+/** Makes more objects like the one that a request acts on, with the earlier request whose response has named it. */
+import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
+import { changedRows, holds } from "../checkpoints/checkpoint.ts";
+import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
+import { bodyFieldsOf } from "./body-fields.ts";
+import { changed } from "./exact-request.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+import { type JourneyRoute, join } from "./journey-route.ts";
+import type { Series } from "./siblings.ts";
+import { copyOf, withNewKey } from "./variants.ts";
+
+/** A shorter value names a row only if it is its key. */
+const NAME_CHARACTERS_MIN = 12;
+
+interface Maker {
+  readonly request: JourneyRequest;
+  /** Where its response names the new object. */
+  readonly pointer: string;
+  readonly id: string;
+}
+
+/** The recorded request, and its copies for new objects. Null: the service made no further one. */
+export async function furtherObjects(route: JourneyRoute, count: number): Promise<Series | null> {
+  const { request, run } = route;
+  const { plays } = run;
+  const maker = request.isSigned ? undefined : makerOf(route);
+  if (maker === undefined) return null;
+  let ids: string[] = [];
+  await plays.send(sequenceTrial("clean", []), async (play) => {
+    for (ids = [maker.id]; ids.length < count; ) {
+      const [read] = await play.send([join(route, withNewKey(maker.request, ids.length))], 0);
+      const outcome = play.outcomes.at(-1);
+      const id = outcome?.kind === "responded" && fieldText(bodyFields(outcome.body.text, ""), maker.pointer);
+      if (read?.reading !== "success" || !id || ids.includes(id)) return;
+      ids.push(id);
+    }
+  });
+  if (ids.length < 2) return null;
+  await plays.target.jobs.untilDone();
+  await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+  const story = `after ${count - 1} more ${maker.request.route}`;
+  plays.checkpoints.set(story, await plays.target.checkpoint());
+  const nth = (number: number) => {
+    if (number === 1) return request;
+    const { request: keyed, key } = withNewKey(request, number);
+    const words = count === 2 ? "for another object" : `for object ${number}`;
+    return { ...copyOf(request, words, withId(keyed, maker.id, ids[number - 1] ?? maker.id) ?? keyed), key };
+  };
+  return { nth, length: ids.length, from: { story } };
+}
+
+/** The first two requests change one row, or add rows to a table that they read. */
+export async function shareState(route: JourneyRoute, { nth, from }: Series): Promise<boolean> {
+  const { plays, name, records } = route.run;
+  const other = await plays.of([join(route, nth(2))], from);
+  if (other.play.open.length > 0) return false;
+  const { changes } = (await plays.of([name], from)).trial.end;
+  // No proxy hears the reads of SQLite.
+  const isRead = (place: string) => other.points.length === 0 || route.request.reads.includes(baseNameOf(place));
+  return other.trial.end.changes
+    .filter(({ place, kind }) => kind !== "call" && !records.includes(place))
+    .some(({ kind, place, row }) =>
+      kind === "insert" ? isRead(place) : changes.some((one) => one.place === place && one.row === row),
+    );
+}
+
+/** The latest one whose row the request changes, or else the latest one. */
+function makerOf({ request, all }: JourneyRoute): Maker | undefined {
+  const earlier = all.slice(0, all.indexOf(request)).filter((one) => !one.isSigned && one.answer !== "untested");
+  const changedByIt = changedRows(request.before, request.settled);
+  const makers = earlier.reverse().flatMap((one) => {
+    if (!one.changes.some(({ kind }) => kind === "insert")) return [];
+    const fields = bodyFields(one.response.body.text, "");
+    const rows = changedRows(one.before, one.settled).filter(({ before }) => before === undefined);
+    return [...fields.keys()].flatMap((pointer) => {
+      const id = fieldText(fields, pointer) ?? "";
+      const named = rows.filter(({ table, after = {} }) =>
+        id.length >= NAME_CHARACTERS_MIN
+          ? Object.values(after).includes(id) && !holds(one.before, id)
+          : table.key.length === 1 && after[table.key.join()] === id && pointer.toLowerCase().endsWith("id"),
+      );
+      if (named.length === 0 || withId(request.request, id, id) === undefined) return [];
+      const isChanged = named.some((row) => changedByIt.some((own) => own.place === row.place && own.id === row.id));
+      return { request: one, pointer, id, isChanged };
+    });
+  });
+  return makers.find(({ isChanged }) => isChanged) ?? makers[0];
+}
+
+/** Undefined: neither its path nor its body has that id. */
+function withId(request: HttpRequest, id: string, other: string): HttpRequest | undefined {
+  const parts = request.path.split(/([/?&=])/);
+  if (parts.includes(id))
+    return changed(request, { path: parts.with(parts.lastIndexOf(id), encodeURIComponent(other)).join("") });
+  const field = bodyFieldsOf(request).find(({ value }) => String(value) === id);
+  return field?.set(typeof field.value === "number" ? Number(other) : other);
+}
