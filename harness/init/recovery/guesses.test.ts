@@ -180,3 +180,13 @@ test("the tables of the README follow a missing table, unless the code creates t
     { migrate: expect.stringMatching(/^awk .* README\.md \| psql /) },
   ]);
 });
+
+test("an installation goes on without a `prisma generate` that fails", async () => {
+  const files = {
+    ...built({}),
+    "prisma/migrations/1_init/migration.sql": "create table orders (id int);",
+    "prisma/schema.prisma": 'datasource db { provider = "postgresql" }',
+  };
+  const [start] = await tries(failedStep("install", 1, "Error: Prisma schema validation"), files);
+  expect(start?.["install"]).toContain("npm install --no-package-lock && node_modules/.bin/tsc");
+});

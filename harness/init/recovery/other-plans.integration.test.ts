@@ -204,3 +204,8 @@ test("a try without a variable that gets further is the failure that init report
   };
   await expect(withObservation(given, service, output, attempt, () => [])).rejects.toThrow("it got 503");
 });
+
+test("the variable that the likely fix names is tried", async () => {
+  const fix = likelyFix("unable to verify the first certificate") ?? undefined;
+  expect((await plans(ended({ fix }), main(""))).tries[0]?.["env"]).toMatchObject({ PGSSLMODE: "verify-full" });
+});
