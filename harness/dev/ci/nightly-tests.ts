@@ -65,6 +65,10 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["that fails ends its journey", "that hangs ends its journey", "that sends nothing ends its journey"],
     ["keys in memory are tested with a restart", "also behind a rate limit", "that equal plays write differently"],
   ],
+  "harness/runner/trials/journeys/races.integration": [
+    ["races fail for a distant limit", "with locks, these races pass", "each step of a held race"],
+  ],
+  "harness/runner/trials/journeys/slow-services.long": ["the delayed job of an earlier request"],
   "harness/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
   "harness/api/run/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
@@ -165,6 +169,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
       "a client that does not start",
       "fails without a fault",
     ],
+    ["a client may ask for its order", "in a batch, a refusal also hits", "the outcome can come from the output"],
   ],
   "harness/cli/client/stutter.long": [["'no retries'", "'runs once'", "'hidden effect'", "'new keys'"]],
   "harness/cli/coverage.long": [
