@@ -158,7 +158,7 @@ export const COMMANDS: readonly ListedCommand[] = [
 ];
 
 function withVerbose(command: Command): Command {
-  return command.option("--verbose", "print every step, scenario, and invariant").on("option:verbose", () => {
+  return command.option("--verbose", "print every step, scenario, and check").on("option:verbose", () => {
     process.env["IDEMPROOF_VERBOSE"] = "1";
   });
 }

@@ -57,7 +57,7 @@ export function runCommand(): Command {
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
     .option(
       "--timeout <time>",
-      "how long to wait for a response (default: 10s, more for a slow target)",
+      "how long to wait for a response (default: 10s, more for a slow service)",
       upToMs(TIMEOUT_MS_MAX),
     )
     .option("--json", "print report.json instead of the readable report")
@@ -66,12 +66,12 @@ export function runCommand(): Command {
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option(
       "--url <url>",
-      "test a running target without a target file (repeatable, one URL for each replica)",
+      "test a running service without a target file (repeatable, one URL for each replica)",
       several,
     )
     .option("--request <line>", "with --url: method and path, such as 'POST /orders'")
     .option("--body <text>", "with --url: the body, or @file to read it from a file")
-    .option("--header <line>", "with --url: a header that identifies the caller, 'name: value' (repeatable)", collect)
+    .option("--header <line>", "with --url: a header that identifies the user, 'name: value' (repeatable)", collect)
     .option("--success <status>", "with --url: statuses that acknowledge the operation (default: 200,201,202)", several)
     .option(
       "--outcome <pointer>",

@@ -50,7 +50,7 @@ export function placeNamedIn(refusal: string, hasFields: boolean): KeyPlace | nu
 
 const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
 
-/** It identifies the caller, as opposed to the operation. */
+/** It identifies the user, as opposed to the operation. */
 export function isCredentialHeader(name: string): boolean {
   return SECRET_HEADER.test(name) && !isKeyHeader(name);
 }

@@ -18,6 +18,7 @@ export interface InitOptions {
   readonly service?: string;
   readonly migrate?: string;
   readonly prepare?: string;
+  readonly worker?: readonly string[];
   readonly envFile?: readonly string[];
   readonly dependency?: readonly string[];
   readonly webhook?: readonly string[];
@@ -68,13 +69,14 @@ export function addInitOptions(command: Command): Command {
       ).implies({ record: true }),
     )
     .option("--record-variable <name>", "the variable from which your test reads the URL, such as BASE_URL")
-    .option("--operations", "write operations instead of a journey, such as for load and bench")
+    .option("--operations", "write operations instead of a journey, such as for a contract")
     .option("--recorded-host <host>", "the host of your service in a file with traffic (default: the likeliest)")
     .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set (default: from the project)")
     .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
     .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
     .option("--migrate <command>", "the migration, which runs once before the service starts")
     .option("--prepare <command>", "what to run in each environment, after the migration")
+    .option("--worker <command>", "a process that runs beside the service (repeatable)", collect)
     .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
     .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)

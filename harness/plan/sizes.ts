@@ -1,7 +1,7 @@
 /** Makes the numbers of a plan fit the load that its target can take. */
 import type { LoadLimits } from "../model/run/load.ts";
 
-/** A count of keys or repetitions, made smaller for a slow target. */
+/** A count of keys or repetitions, made smaller for a slow service. */
 export function scaled({ share = 1 }: LoadLimits, usual: number, least = 1): number {
   return Math.min(usual, Math.max(least, Math.round(usual * share)));
 }

@@ -11,7 +11,7 @@ import { firstLook } from "../../terminal/first-look.ts";
 import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";
-import { databaseOf, type InitOptions } from "../options.ts";
+import { type InitOptions } from "../options.ts";
 import type { Output } from "../output.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
@@ -19,6 +19,7 @@ import { readyRequest } from "../proposal/ready.ts";
 import { journeysText } from "../proposal/target-text.ts";
 import { hasTables, lookedDatabase } from "../start/database.ts";
 import type { DatabaseCheck } from "../start/database-check.ts";
+import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
@@ -71,16 +72,18 @@ export async function initJourneys(
 }
 
 async function proved(given: Given, name: string, session: JourneySession): Promise<Proof> {
-  const { options, files, check } = session;
-  const ready = valueIn(given.place, ["start", "ready"]);
-  const target = journeyTarget(withStart(given, { replicas: 1, ready: ready ?? "GET /" }));
+  const { files } = session;
+  const { alone, environment } = singleStart(given, session);
+  const target = journeyTarget(alone);
   const journey = target.file.journeys?.[name];
   if (journey === undefined) throw new Error(`there is no journey ${name}`);
-  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+
   const sinceMs = Date.now();
   return firstLook(target, environment, async (running, signal, progress) => {
     progress.step(`running the journey ${name}`);
-    const found = ready ? {} : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
+    const found = !environment.takesAnyResponse
+      ? {}
+      : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
     const calls = running.dependencies?.log.calls ?? [];
     const test = runTest(name, journey, running, signal).catch((error: unknown) => {
       throw withGuessedCall(error, given, calls);

@@ -1,4 +1,5 @@
 /** Saves what a person has clicked, or a file with traffic, as a journey without secrets. */
+
 import { existsSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -7,17 +8,17 @@ import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { ownRequests } from "../../journeys/own-requests.ts";
 import { type LinkedJourney, linkJourney } from "../../journeys/player/link-journey.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
-import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { mapIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
 import type { GivenTraffic } from "../given-traffic.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";
-import { databaseOf } from "../options.ts";
 import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { comment, entries } from "../proposal/yaml-lines.ts";
 import { record } from "../record.ts";
 import { causesOf, changed } from "../recovery/lead.ts";
+import { singleStart } from "../start/single-start.ts";
 import type { Summary } from "../summary.ts";
 import { isInCode } from "../templates/traffic.ts";
 import { initJourneys, type JourneySession } from "./journeys.ts";
@@ -79,11 +80,10 @@ export async function initRecording(
 
 /** Linking has a start of its own, because it needs a fresh database. */
 async function linked(given: Given, traffic: GivenTraffic, session: JourneySession): Promise<LinkedJourney> {
-  const { options, files, check } = session;
-  const ready = valueIn(given.place, ["start", "ready"]);
-  const alone = withStart(given, { replicas: 1, ready: ready ?? "GET /" });
+  const { options, files } = session;
+  const { alone, environment } = singleStart(given, session);
   const targetOf = (one: Given) => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
-  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+
   if (isByHand(options))
     traffic.live ??= await firstLook(targetOf(alone), environment, ({ urls: [url] }, signal, progress) => {
       progress.end();

@@ -60,7 +60,7 @@ export function placeOf(
   if (options.url !== undefined && urls !== undefined)
     throw new Failure("usage", `found --url, and \`urls\` in ${partial?.path}, expected one of them`);
   if (service !== null) return started(options, partial, service, output);
-  const idle = (["migrate", "prepare", "ready", "env", "envFile", "dependency", "allow"] as const).find(
+  const idle = (["migrate", "prepare", "worker", "ready", "env", "envFile", "dependency", "allow"] as const).find(
     (name) => options[name],
   );
   if (idle !== undefined)
@@ -72,10 +72,13 @@ export function placeOf(
 function started(options: InitOptions, partial: PartialFile | null, service: Service, output: string): Place {
   const { start: command, migrate, prepare, ready } = options;
   const { directory: _, env: __, ...own } = mapIn(partial?.value, ["start"]);
+  const workers = (options.worker ?? []).map((one, at) => [at === 0 ? "worker" : `worker-${at + 1}`, one] as const);
+  const beside = { ...mapIn({ ...service.steps, ...own }, ["beside"]), ...Object.fromEntries(workers) };
   const steps = {
     ...defined({ directory: directoryOf(partial, service, output), ...service.steps }),
     ...own,
     ...defined({ migrate, prepare, command, ready }),
+    ...(workers.length > 0 && { beside }),
   };
   const given = { ...mapIn(partial?.value, ["start", "env"]), ...Object.fromEntries(pairsOf("env", options.env)) };
   const variables = service.variables.filter(({ name }) => !(name in given));
@@ -121,7 +124,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
       ...Object.fromEntries(variables.flatMap(({ name, why }) => (why ? [[`start/env/${name}`, why]] : []))),
       ...Object.fromEntries(invented.map((name) => [`dependencies/${name}`, "a guess: write its real responses"])),
     },
-    workers: service.workers,
+    workers: [...new Set([...service.workers, ...workers.map(([name]) => name)])],
     isPostgresAssumed,
     problem: service.problem,
   };

@@ -55,7 +55,9 @@ export async function serviceOf(
   if (own === null && options.start === undefined) return maySearch ? found(options, output, writes) : null;
   const project = projectAt(partial && own ? resolve(dirname(partial.path), String(own["directory"] ?? ".")) : ".");
   const { env: _, ...steps } = own ?? {};
-  const commands = [options.start, options.migrate, options.prepare, ...textsIn(steps)].join("\n");
+  const commands = [options.start, options.migrate, options.prepare, ...(options.worker ?? []), ...textsIn(steps)].join(
+    "\n",
+  );
   const isComposed = own?.["compose"] !== undefined;
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
   // To fix such a draft, the user may have changed the code to read another variable.
