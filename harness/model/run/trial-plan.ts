@@ -17,7 +17,7 @@ export interface TrialPlan {
   /** The event of the setup that is kept back, until a step delivers it. */
   readonly withheld?: string;
   /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
-  readonly start?: { readonly after: string } | NearLimit;
+  readonly start?: { readonly after: string } | AfterRepeats;
   /** Only on a checkpoint: the clean sequences that it may equal. Default: those that explain its responses. */
   readonly expects?: readonly (readonly string[])[];
 }
@@ -88,10 +88,12 @@ export interface RaisedAmount {
   readonly times: number;
 }
 
-/** After so many requests, the service accepts only one more. */
-export interface NearLimit {
+/** A trial begins after so many requests of its kind. */
+export interface AfterRepeats {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
-  /** Each request acts on its own one of so many objects. With two, there need not be a limit. */
+  /** Each request acts on its own one of so many objects. `raised` is then about the request that makes them. */
   readonly objects?: number;
+  /** Without it, the service then accepts only one more. */
+  readonly hasRoom?: true;
 }

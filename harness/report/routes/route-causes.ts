@@ -110,7 +110,7 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
       theirs.places.some((one) => ours.places.includes(one)) ||
       (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
     );
-  const hasOtherStatement = otherRepair !== undefined && repair?.facts.join() !== otherRepair.facts.join();
+  const hasOtherStatement = repair?.facts.join() !== otherRepair?.facts.join();
   return (
     ours.places[0] === place &&
     lead.wrong[0]?.column === other.wrong[0]?.column &&

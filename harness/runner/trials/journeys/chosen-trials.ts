@@ -7,7 +7,7 @@ import { tryAll } from "../checkpoints/own-trials.ts";
 import type { RelatedStep } from "../related/group-run.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
-import { prepareLimit } from "./limit-trials.ts";
+import { prepareSeries } from "./series.ts";
 import { siblingsOf } from "./siblings.ts";
 import { aimedAt, asOtherUsers, withOtherFields, withUsedKeys } from "./variants.ts";
 
@@ -55,7 +55,7 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;
     if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
-    else if (start && !run.plays.checkpoints.has(story)) await prepareLimit(route, start);
+    else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
     for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
     for (const sequence of expects) await run.plays.of(sequence, plan);
   }

@@ -1,5 +1,6 @@
 /** Makes more objects like the one that a request acts on, with the earlier request whose response has named it. */
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
+import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
@@ -9,7 +10,8 @@ import { bodyFieldsOf } from "./body-fields.ts";
 import { changed } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
-import type { Series } from "./siblings.ts";
+import { hasUsualSize, withRaised } from "./raised-amounts.ts";
+import { type Series, type Siblings, withNewValues } from "./siblings.ts";
 import { copyOf, withNewKey } from "./variants.ts";
 
 /** A shorter value names a row only if it is its key. */
@@ -23,52 +25,73 @@ interface Maker {
 }
 
 /** The recorded request, and its copies for new objects. Null: the service made no further one. */
-export async function furtherObjects(route: JourneyRoute, count: number): Promise<Series | null> {
+export async function furtherObjects(
+  route: JourneyRoute,
+  count: number,
+  raised?: RaisedAmount,
+): Promise<Series | null> {
   const { request, run } = route;
   const { plays } = run;
   const maker = request.isSigned ? undefined : makerOf(route);
   if (maker === undefined) return null;
-  let ids: string[] = [];
-  await plays.send(sequenceTrial("clean", []), async (play) => {
-    for (ids = [maker.id]; ids.length < count; ) {
-      const [read] = await play.send([join(route, withNewKey(maker.request, ids.length))], 0);
-      const outcome = play.outcomes.at(-1);
-      const id = outcome?.kind === "responded" && fieldText(bodyFields(outcome.body.text, ""), maker.pointer);
-      if (read?.reading !== "success" || !id || ids.includes(id)) return;
-      ids.push(id);
-    }
-  });
+  const making = withRaised(maker.request, raised);
+  let ids: readonly string[] = [];
+  for (const copies of [(number: number) => withNewKey(making, number), ...withNewValues(making)])
+    if (ids.length < 2) ids = await madeIds(route, maker, copies, count);
   if (ids.length < 2) return null;
   await plays.target.jobs.untilDone();
   await plays.target.settle(plays.quietMs, POLL_MS_MAX);
-  const story = `after ${count - 1} more ${maker.request.route}`;
+  const story = `after ${count - 1} more ${making.name}`;
   plays.checkpoints.set(story, await plays.target.checkpoint());
   const nth = (number: number) => {
     if (number === 1) return request;
     const { request: keyed, key } = withNewKey(request, number);
-    const words = count === 2 ? "for another object" : `for object ${number}`;
+    const object = count === 2 ? "another object" : `object ${number}`;
+    const words = `for ${object}${raised ? ` (${raised.times} times its ${raised.field})` : ""}`;
     return { ...copyOf(request, words, withId(keyed, maker.id, ids[number - 1] ?? maker.id) ?? keyed), key };
   };
   return { nth, length: ids.length, from: { story } };
 }
 
-/** The first two requests change one row, or add rows to a table that they read. */
+/** With the recorded one. The stores then have these objects. */
+async function madeIds(route: JourneyRoute, maker: Maker, copies: Siblings, count: number): Promise<readonly string[]> {
+  let ids: string[] = [];
+  await route.run.plays.send(sequenceTrial("clean", []), async (play) => {
+    for (ids = [maker.id]; ids.length < count; ) {
+      const [read] = await play.send([join(route, copies(ids.length))], 0);
+      const outcome = play.outcomes.at(-1);
+      const id = outcome?.kind === "responded" && fieldText(bodyFields(outcome.body.text, ""), maker.pointer);
+      if (read?.reading !== "success" || !id || ids.includes(id)) return;
+      if (ids.length === 1 && !(await hasUsualSize(play, maker.request))) return;
+      ids.push(id);
+    }
+  });
+  return ids;
+}
+
+/** The first two requests change one row, or each may read the row that the other one writes. */
 export async function shareState(route: JourneyRoute, { nth, from }: Series): Promise<boolean> {
   const { plays, name, records } = route.run;
   const other = await plays.of([join(route, nth(2))], from);
   if (other.play.open.length > 0) return false;
   const { changes } = (await plays.of([name], from)).trial.end;
+  const readsOf = (place: string) =>
+    other.points.filter(({ at, tables }) => at.kind === "read" && tables.includes(baseNameOf(place)));
   // No proxy hears the reads of SQLite.
-  const isRead = (place: string) => other.points.length === 0 || route.request.reads.includes(baseNameOf(place));
+  if (other.points.length === 0) return true;
   return other.trial.end.changes
     .filter(({ place, kind }) => kind !== "call" && !records.includes(place))
-    .some(({ kind, place, row }) =>
-      kind === "insert" ? isRead(place) : changes.some((one) => one.place === place && one.row === row),
-    );
+    .some(({ kind, place, row }) => {
+      const reads = readsOf(place);
+      if (kind === "insert") return reads.length > 0;
+      // One plain read finds only its own row.
+      const readsOthers = reads.length > 1 || /\b(sum|count|max)\b/.test(reads[0]?.at.statement?.name ?? "");
+      return readsOthers || changes.some((one) => one.place === place && one.row === row);
+    });
 }
 
 /** The latest one whose row the request changes, or else the latest one. */
-function makerOf({ request, all }: JourneyRoute): Maker | undefined {
+export function makerOf({ request, all }: JourneyRoute): Maker | undefined {
   const earlier = all.slice(0, all.indexOf(request)).filter((one) => !one.isSigned && one.answer !== "untested");
   const changedByIt = changedRows(request.before, request.settled);
   const makers = earlier.reverse().flatMap((one) => {

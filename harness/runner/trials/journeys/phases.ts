@@ -9,7 +9,7 @@ import {
 } from "../checkpoints/own-trials.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherUses } from "./key-trials.ts";
-import { tryLastAllowed, tryOtherObjects } from "./limit-trials.ts";
+import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
 
 export interface ListedPhase {
@@ -33,6 +33,7 @@ export const PHASES: readonly ListedPhase[] = [
   { title: "other uses of the key", play: tryOtherUses, isBasic: true },
   { title: "the last allowed request", play: tryLastAllowed },
   { title: "races with other requests", play: tryPairs },
+  { title: "races after a first request", play: tryLaterRace },
   { title: "races on two objects", play: tryOtherObjects },
   { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true },
 ];

@@ -13,10 +13,10 @@ import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on("error", () => {});
 await pool.query(\`create table if not exists wallets (id int primary key, balance int);
   create table if not exists members (id int primary key, points int);
-  create table if not exists bills (id uuid primary key, state text);
+  create table if not exists bills (id uuid primary key, state text, total int);
   create table if not exists keys (key text primary key);
   create table if not exists rewards (id serial primary key, points int);
-  insert into wallets values (1, 10000) on conflict do nothing; insert into members values (1, 0) on conflict do nothing\`);
+  insert into wallets values (1, 10000) on conflict do nothing\`);
 async function inTransaction(work) {
   const client = await pool.connect();
   const row = async (...query) => (await client.query(...query)).rows[0];
@@ -25,13 +25,14 @@ async function inTransaction(work) {
 }
 createServer(async (request, response) => {
   if (request.method === "GET") return response.end();
-  const { amount, bill } = await json(request);
+  let { amount, bill } = await json(request);
   const id = request.headers["webhook-id"];
   response.statusCode = await inTransaction(async (row) => {
     if (!(await row("insert into keys values ($1) on conflict do nothing returning key", [id]))) return 200;
     if (request.url === "/rewards") return row("insert into rewards (points) values ($1)", [amount]).then(() => 200);
-    if (request.url === "/bills") return row("insert into bills values ($1, 'open')", [id]).then(() => 200);
-    if (bill && !(await row("update bills set state = 'paid' where id = $1 and state = 'open' returning id", [bill]))) return 409;
+    if (request.url === "/bills") return row("insert into bills values ($1, 'open', $2)", [id, amount]).then(() => 200);
+    if (bill) amount = (await row("update bills set state = 'paid' where id = $1 and state = 'open' returning total", [bill]))?.total;
+    if (!amount) return 409;
     if ((await row("select balance from wallets " + process.env.LOCK)).balance < amount) return 402;
     return row("update wallets set balance = balance - $1", [amount]).then(() => 200);
   });
@@ -41,6 +42,7 @@ for (;; await new Promise((go) => setTimeout(go, 50)))
   await inTransaction(async (row) => {
     const job = await row("select * from rewards order by id limit 1 for update skip locked");
     if (!job) return 200;
+    await row("insert into members values (1, 0) on conflict do nothing");
     const { points } = await row("select points from members " + process.env.LOCK);
     await row("update members set points = $1", [points + job.points]);
     return row("delete from rewards where id = $1", [job.id]).then(() => 200);
@@ -51,7 +53,7 @@ const SMOKE = `const post = (path, body) =>
     .then((one) => one.json());
 await post("/payments", { amount: 5 });
 await post("/rewards", { amount: 5 });
-await post("/settlements", { amount: 3000, bill: (await post("/bills", {})).id });`;
+await post("/settlements", { bill: (await post("/bills", { amount: 50 })).id });`;
 
 async function run(name: string, LOCK: string, replicas = 2, ...flags: string[]) {
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", LOCK };
@@ -67,7 +69,7 @@ async function run(name: string, LOCK: string, replicas = 2, ...flags: string[])
 
 test("races fail for a distant limit, for two jobs, and for two objects", async () => {
   const { output, violations, directory } = await run("broken-races", " ");
-  const causes = [/amount 2560.*balance is -240/, /background write.*points is 5/, /for object 4.*balance is -2005/];
+  const causes = [/amount 2560.*balance is -240/, /background write.*points is 10/, /for object 5.*balance is -2855/];
   for (const words of causes) {
     const { id = "", advice } = violations.find(({ message }) => words.test(message)) ?? {};
     expect(advice?.id, `${words} in ${output}`).toBe("guard-the-write");
