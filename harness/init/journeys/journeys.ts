@@ -11,7 +11,7 @@ import { firstLook } from "../../terminal/first-look.ts";
 import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";
-import { type InitOptions } from "../options.ts";
+import type { InitOptions } from "../options.ts";
 import type { Output } from "../output.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";

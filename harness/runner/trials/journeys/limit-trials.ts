@@ -1,7 +1,7 @@
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
-import { type Extent } from "../checkpoints/own-trials.ts";
+import type { Extent } from "../checkpoints/own-trials.ts";
 import { ANY_TABLE } from "../checkpoints/polls.ts";
 import { makerOf, shareState } from "./further-objects.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
