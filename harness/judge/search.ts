@@ -30,8 +30,11 @@ export function concludeSearch<Batch extends Judged>(
   const shown = [...grouped(repeats, ({ history }) => sequencesText(history)).values()].at(-1);
   if (shown !== undefined) {
     const harms = new Set(shown.flatMap(provenHarms));
+    // A sequence does not stand for the scenarios of jobs and refunds, which run before the search.
     const isCovered = (one: Batch): boolean =>
-      !shown.includes(one) && (harms.size > 0 || provenHarms(one).length === 0);
+      one.history.scenario.batch !== undefined &&
+      !shown.includes(one) &&
+      (harms.size > 0 || provenHarms(one).length === 0);
     return {
       scenarios: batches.map((one) => (failed.includes(one) && isCovered(one) ? superseded(one) : one)),
       reasons: [],
