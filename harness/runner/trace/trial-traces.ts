@@ -134,15 +134,16 @@ export class TrialTraces implements Disposable {
     const kept = new Set(units.filter(isTelling).flat());
     // While the first request is held, only the second one can send something from their process.
     const [[, first] = [], [rival = "", second] = []] = flights;
-    const isOfRival = ([{ at }]: (typeof units)[number]): boolean =>
+    const isOfRival = (step: TracedStep): boolean =>
+      isInFlight(step) &&
       second !== undefined &&
       second.replica === first?.replica &&
-      second.from <= at &&
-      at < Math.min(heldUntil, second.until);
-    const ofRival = new Set(units.filter(isOfRival).flat());
+      second.from <= step.at &&
+      step.at < Math.min(heldUntil, second.until);
+    const ofRival = new Set(units.filter((unit) => isOfRival(unit[0]) && !unit.some(isPoll)).flat());
     const steps = all
       .filter((step) => kept.has(step))
-      .map((step) => (ofRival.has(step) && !isPoll(step) ? { ...step, names: [rival] } : step))
+      .map((step) => (ofRival.has(step) ? { ...step, names: [rival] } : step))
       .map((step) => (isPoll(step) ? { ...step, isBackground: true as const } : step));
     const isCut = heard.isCut || steps.length > STEPS_MAX;
     return { steps: steps.slice(0, STEPS_MAX), isCut, isAlone: true, ...storesOf(this.#stage), logs: [] };

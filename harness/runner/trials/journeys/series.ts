@@ -45,15 +45,12 @@ export async function raceAfter(
     // The refusal must leave nothing. It may mark an object of its own as failed.
     ...(limit.objects || limit.hasRoom ? [] : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
     ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
-    ...twoJobTrials(handler, { ...handler, member: other }, extent.isQuick),
     ...burstTrials(ours, other),
   ];
-  await tryHolds(
-    run,
-    plans.map((plan) => ({ ...plan, ...start, words: `${plan.words}, ${start.story}` })),
-    handler,
-    extent,
-  );
+  const fromStart = (plan: TrialPlan): TrialPlan => ({ ...plan, ...start, words: `${plan.words}, ${start.story}` });
+  // The jobs come first, because they may also meet by chance in the other trials.
+  for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
+    await tryHolds(run, some.map(fromStart), handler, extent);
 }
 
 /** Makes the checkpoint after so many requests, and names the next two. */
