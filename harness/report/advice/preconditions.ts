@@ -33,10 +33,16 @@ export function missesRetry(incident: Incident): boolean {
   const [before, again] = [statementsBy(incident, [first]), statementsBy(incident, [retry])];
   if (!isWhole(incident) || !before.some(isLasting)) return true;
   const twinOf = ({ step }: Statement) => again.find((one) => one.step.text === step.text);
-  const isRepeated = (one: Statement): boolean =>
-    again.some((other) => other.step.text === one.step.text && isLasting(other));
   const firstUse = before.find(({ step }) => step.hasKey && step.reads.length + step.writes.length > 0);
   if (firstUse && isEmpty(firstUse) !== isEmpty(twinOf(firstUse) ?? firstUse)) return false;
+  // A retry that has not found its key may add to the row that the first request has made.
+  const hasMissedKey = firstUse !== undefined && isEmpty(firstUse);
+  const isRepeated = (one: Statement): boolean =>
+    again.some(
+      (other) =>
+        isLasting(other) &&
+        (hasMissedKey ? other.step.writes.join() === one.step.writes.join() : other.step.text === one.step.text),
+    );
   const effects = before.filter(isLasting).filter(effectTest(incident));
   return (effects.length > 0 ? effects : before).some(isRepeated);
 }
