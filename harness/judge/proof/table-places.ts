@@ -7,6 +7,7 @@ import { learnedFrom } from "../footprints/footprints.ts";
 import { isOfOwnRows } from "../footprints/measures.ts";
 import type { Memory } from "../footprints/memory.ts";
 import type { Footprint, Part } from "../footprints/roles.ts";
+import { unusualRowsOf } from "../footprints/row-states.ts";
 import { amountInWords } from "../footprints/summary.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
 import type { Defect, Place, Victim } from "./place.ts";
@@ -53,7 +54,7 @@ function isShown(part: Part, { parts, main }: Footprint, hasQuery: boolean): boo
 function placeOf(recorded: RunHistory, rules: TableRules, operation: string, part: Part, all: readonly Sent[]): Place {
   const isUntied = part.traits.has("untied");
   const sent = all.filter(({ use }) => isUntied || writeOf(part, use.writes) !== undefined);
-  const byVictim = new Map(sent.map((one) => [one.victim, one]));
+  const byVictim = new Map(sent.map((one) => [victimAt(part, one), one]));
   const excuses = excusesOf(part, rules);
   return {
     operation,
@@ -76,6 +77,12 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
       return { ...recorded, tables };
     },
   };
+}
+
+/** A fault has left its row in another state, as that of a retried job. A copy of such a row may record a failed try. */
+function victimAt(part: Part, { victim, use }: Sent): Victim {
+  if (!use.isDisturbed || unusualRowsOf(part, writeOf(part, use.writes)) === 0) return victim;
+  return { ...victim, fault: { words: "a row in another state", excuses: { second: "it may record a failed try" } } };
 }
 
 const UNMATCHED =
