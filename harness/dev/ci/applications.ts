@@ -13,8 +13,8 @@ interface Result {
   readonly verdict: string;
   /** Each one as its harm and its repair. */
   readonly causes: readonly string[];
-  /** The causes if minimising runs out of time before it has left out every needless request. */
-  readonly withoutRecipe?: readonly string[];
+  /** True causes that depend on the speed of the machine: a quick run ends a failed group early, and minimises for a limited time. */
+  readonly sometimes?: readonly string[];
 }
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
@@ -42,9 +42,8 @@ function isRight(file: string, right: Result): boolean {
     recordResult("retried", `application ${file}: inconclusive`);
     found = resultOf(file);
   }
-  const isSame = [right.causes, right.withoutRecipe ?? right.causes].some(
-    (causes) => inWords(found) === inWords({ ...right, causes }),
-  );
+  const steady = found.causes.filter((cause) => !right.sometimes?.includes(cause));
+  const isSame = inWords({ ...found, causes: steady }) === inWords(right);
   const line = `application ${file}: ${inWords(found)}${isSame ? "" : `, expected ${inWords(right)}`}`;
   process.stdout.write(`${isSame ? "✓" : "✗"} ${line} (${Math.round((performance.now() - from) / 1000)} s)\n`);
   recordResult(isSame ? "passed" : "failed", line);
