@@ -111,6 +111,15 @@ export class CleanPlays implements PlaySetting {
     return clean;
   }
 
+  /** The end of the last play and its jobs becomes the checkpoint of a story. */
+  async keepAs(story: string): Promise<Checkpoint> {
+    await this.target.jobs.untilDone();
+    await this.target.settle(this.quietMs, POLL_MS_MAX);
+    const checkpoint = await this.target.checkpoint();
+    this.checkpoints.set(story, checkpoint);
+    return checkpoint;
+  }
+
   async lookBeforeJobs(play: Play): Promise<void> {
     // A queue may have no rows, and a state before its jobs would then equal one that has lost them.
     const isDone = await this.target.jobs.untilDone();

@@ -4,8 +4,7 @@ import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
-import { changedRows, holds } from "../checkpoints/checkpoint.ts";
-import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
+import { type Checkpoint, changedRows, holds } from "../checkpoints/checkpoint.ts";
 import { bodyFieldsOf } from "./body-fields.ts";
 import { changed } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -16,6 +15,9 @@ import { copyOf, withNewKey } from "./variants.ts";
 
 /** A shorter value names a row only if it is its key. */
 const NAME_CHARACTERS_MIN = 12;
+
+/** A phase may run again, and its requests must then find the same objects. */
+const idsByCheckpoint = new WeakMap<Checkpoint, readonly string[]>();
 
 interface Maker {
   readonly request: JourneyRequest;
@@ -35,14 +37,13 @@ export async function furtherObjects(
   const maker = request.isSigned ? undefined : makerOf(route);
   if (maker === undefined) return null;
   const making = withRaised(maker.request, raised);
-  let ids: readonly string[] = [];
+  const story = `after ${count - 1} more ${making.name}`;
+  const known = plays.checkpoints.get(story);
+  let ids = (known && idsByCheckpoint.get(known)) ?? [];
   for (const copies of [(number: number) => withNewKey(making, number), ...withNewValues(making)])
     if (ids.length < 2) ids = await madeIds(route, maker, copies, count);
   if (ids.length < 2) return null;
-  await plays.target.jobs.untilDone();
-  await plays.target.settle(plays.quietMs, POLL_MS_MAX);
-  const story = `after ${count - 1} more ${making.name}`;
-  plays.checkpoints.set(story, await plays.target.checkpoint());
+  if (known === undefined) idsByCheckpoint.set(await plays.keepAs(story), ids);
   const nth = (number: number) => {
     if (number === 1) return request;
     const { request: keyed, key } = withNewKey(request, number);

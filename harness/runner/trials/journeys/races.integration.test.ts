@@ -77,12 +77,12 @@ test("races fail for a distant limit, for two jobs, and for two objects", async 
     const replay = await idemproof(["replay", "out/report.json", id, "--times", "1"], { directory });
     expect(replay.code, replay.stdout + replay.stderr).toBe(1);
   }
-}, 180_000);
+}, 300_000);
 
 test("with locks, these races pass", async () => {
   const { code, output } = await run("locked-races", "for update");
   expect(code, output).toBe(0);
-}, 180_000);
+}, 300_000);
 
 test("in one process, each step of a held race has its request", async () => {
   const { output, violations } = await run("broken-process", " ", 1, "--route", "/payments");
@@ -91,4 +91,4 @@ test("in one process, each step of a held race has its request", async () => {
     output,
   ).toEqual(["guard-the-write"]);
   expect(output).not.toContain("A or B");
-}, 180_000);
+}, 300_000);

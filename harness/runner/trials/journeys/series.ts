@@ -5,7 +5,6 @@ import type { AfterRepeats, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "../../../plan/trials/route-trials.ts";
 import { type Extent, handlerOf, tryHolds } from "../checkpoints/own-trials.ts";
 import type { Play } from "../checkpoints/play.ts";
-import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
 import { furtherObjects } from "./further-objects.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { withRaised } from "./raised-amounts.ts";
@@ -62,9 +61,7 @@ export async function startAfter(route: JourneyRoute, series: Series, start: Aft
   const story = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
   if (!plays.checkpoints.has(story)) {
     await acceptedOf(route, series, repeats);
-    await plays.target.jobs.untilDone();
-    await plays.target.settle(plays.quietMs, POLL_MS_MAX);
-    plays.checkpoints.set(story, await plays.target.checkpoint());
+    await plays.keepAs(story);
   }
   return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
 }
