@@ -1,7 +1,9 @@
 /** Joins the judgements of the shards of one run. Each history was judged alone, because each has its own ground truth. */
+
 import type { WatchedTables } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import { combine, type Invariant } from "../model/run/invariant.ts";
+import { gapsIn } from "../model/run/watch-gaps.ts";
 import { invariantsOfRun } from "./applicable.ts";
 import { type Judgement, overall } from "./judge.ts";
 import { joinedQuestions } from "./ledger/questions.ts";
@@ -87,6 +89,7 @@ function joinedTables(all: readonly WatchedTables[]): WatchedTables {
   return {
     tables: [...new Set(all.flatMap(({ tables }) => tables))].sort(),
     omitted: [...new Set(all.flatMap(({ omitted }) => omitted))],
+    gaps: gapsIn(all),
     footprints: distinct(footprints, ({ operation, name }) => [operation, name]),
     warnings: joinedQuestions(warnings),
     blindSpots: [...new Set(all.flatMap(({ blindSpots }) => blindSpots))],

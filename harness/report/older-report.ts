@@ -1,5 +1,11 @@
 /** Gives the report of an earlier release the fields that views decide by. */
-import { olderEnding, olderMeasure, olderSkipKind, olderViolationFields } from "../model/run/older-files.ts";
+import {
+  olderEnding,
+  olderMeasure,
+  olderSkipKind,
+  olderViolationFields,
+  olderWatchGaps,
+} from "../model/run/older-files.ts";
 import { type Seen, summaryOf } from "./make-summary.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
@@ -20,6 +26,10 @@ export function upToDate(report: Report): Report {
 
 export function measureOf({ measure, expected }: ReportedViolation): NonNullable<ReportedViolation["measure"]> {
   return measure ?? olderMeasure(expected);
+}
+
+export function missesWrites({ watched }: Pick<Report, "watched">): boolean {
+  return Boolean(watched?.missesWrites ?? olderWatchGaps(watched?.omitted ?? []).missesWrites);
 }
 
 function withSkipKind<Check extends Pick<Report["scenarios"][number], "verdict" | "reasons">>(check: Check): Check {

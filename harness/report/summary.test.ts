@@ -32,7 +32,15 @@ function guideOf(report: Report): string {
 
 function withTables(tables: Partial<WatchedTables>): Judgement {
   const judgement = judged(retried().books([effect("op")]));
-  const watchedTables = { tables: ["orders"], omitted: [], footprints: [], warnings: [], blindSpots: [], ...tables };
+  const watchedTables = {
+    tables: ["orders"],
+    omitted: [],
+    footprints: [],
+    warnings: [],
+    gaps: {},
+    blindSpots: [],
+    ...tables,
+  };
   return { ...judgement, history: { ...judgement.history, watchedTables } };
 }
 

@@ -62,8 +62,15 @@ export const violationSchema = z.strictObject({
   kind: z.enum(VIOLATION_KINDS).optional(),
   /** For a kind that counts: how many there are of `noun`, and how many are right. */
   count: z.strictObject({ noun: z.string(), found: z.int(), due: z.int() }).optional(),
-  /** For a total or a state: what was measured, and its table or column. */
-  measure: z.strictObject({ what: z.string(), site: z.string().optional() }).optional(),
+  /** For a total or a state: what was measured, and its table or column. A total also has its values. */
+  measure: z
+    .strictObject({
+      what: z.string(),
+      site: z.string().optional(),
+      found: z.string().optional(),
+      due: z.string().optional(),
+    })
+    .optional(),
   /** For a kind about a header: its name. */
   header: z.string().optional(),
   /** For a rule of the target file: its name, and the other scenarios that may have made its rows. */

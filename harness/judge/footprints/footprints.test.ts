@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { unreadWriteText } from "../../model/run/unread-writes.ts";
+import { gapsIn, unreadWriteText } from "../../model/run/watch-gaps.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
 import type { Job } from "../../model/target/job.ts";
 import { historyOf } from "../../recording/history-builder.ts";
@@ -281,11 +281,32 @@ test("a stream that was lost before its first sample is a blind spot, unlike a d
   expect(undecidedReasons(withoutTheLine)).toEqual([expect.stringContaining("`tables.watch: false`")]);
 });
 
+test("the sentences of an older history give its gaps, and those of a new one decide nothing", () => {
+  const omitted = [
+    "what HSETEX wrote to redis:voucher:* could not be read. If it is no effect, add it to tables.ignore",
+    "writes to MongoDB are not watched",
+    "the change stream was lost, so no table was judged: reset",
+  ];
+  expect(gapsIn([{ omitted }])).toEqual({
+    stores: ["MongoDB"],
+    missesWrites: true,
+    unread: [{ table: "redis:voucher:*", command: "HSETEX" }],
+    isStreamLost: true,
+  });
+  expect(gapsIn([{ omitted, gaps: {} }])).toEqual(gapsIn([]));
+});
+
 test("a write that could not be read prevents a pass, unless its table is ignored", () => {
-  const omitted = [unreadWriteText("redis:voucher:*", "HSETEX")];
+  const unread = [{ table: "redis:voucher:*", command: "HSETEX" }];
+  const omitted = unread.map(unreadWriteText);
   const reasonsWith = (...ignore: string[]) => {
     const tables = new Map([["calm", { rules: { ignore } }]]);
-    return undecidedReasons({ run: {}, scenarios: [], tables, watchedTables: { omitted } } as unknown as RunHistory);
+    return undecidedReasons({
+      run: {},
+      scenarios: [],
+      tables,
+      watchedTables: { gaps: { unread } },
+    } as unknown as RunHistory);
   };
   expect([reasonsWith("orders"), reasonsWith("redis:voucher:*")]).toEqual([omitted, []]);
 });

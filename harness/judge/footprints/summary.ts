@@ -3,15 +3,8 @@
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import { type Question, WATCH_LOST, type WatchedTables } from "../../model/run/footprint.ts";
-import { namesUnwatchedStore, unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
-import {
-  choicesFor,
-  isListed,
-  LOST_STREAM,
-  rowWordsOf,
-  type TableReading,
-  type TableRules,
-} from "../../model/run/writes.ts";
+import { gapsIn, unwatchedStoreReason, unwatchedStoreText } from "../../model/run/watch-gaps.ts";
+import { choicesFor, isListed, rowWordsOf, type TableReading, type TableRules } from "../../model/run/writes.ts";
 import { sharingOf, unnoticedLosses, unwrittenPatterns } from "./files.ts";
 import type { Footprint, Part } from "./roles.ts";
 
@@ -70,23 +63,23 @@ export function summaryOf(
           ),
         ];
   const leftOut = [...new Set(readings.flatMap(({ omitted }) => omitted))];
+  const gaps = gapsIn(readings);
   const isAllElsewhere = judged.length === 0 && elsewhere.length > 0 && elsewhere.length === unseen.length;
-  const store = isAllElsewhere ? unwatchedStoreReason(leftOut) : null;
+  const store = isAllElsewhere ? unwatchedStoreReason(gaps) : null;
   const inStore = store === null ? null : [`${elsewhere.join(", ")} changed no watched data, and ${store}`];
   // A stream that is lost early leaves no samples.
-  const isLost = readings.some(
-    ({ written, omitted }) => written === null && (hasStream || omitted.some((one) => one.startsWith(LOST_STREAM))),
-  );
+  const isLost = gaps.isStreamLost || (hasStream && readings.some(({ written }) => written === null));
   return {
     // A run that can only ask has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
     omitted: [
-      ...leftOut.filter((one) => inStore === null || !namesUnwatchedStore(one)),
+      ...leftOut.filter((one) => inStore === null || !gaps.stores.map(unwatchedStoreText).includes(one)),
       ...unjudged,
       ...unwritten,
       ...unnoticedLosses(judged),
       ...(inStore ?? [...noEffect(unseen), ...(elsewhere.length === 0 ? [] : [elsewhereOf(elsewhere)])]),
     ],
+    gaps,
     blindSpots: [
       ...unjudged,
       ...unwritten,

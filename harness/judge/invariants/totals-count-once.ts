@@ -68,7 +68,7 @@ function accuse(entry: Entry, tally: Tally): Violation {
   return violation(attempts, {
     harm: isTwice(tally, entry) ? "twice" : "lost",
     kind: "wrong-total",
-    measure: { what: column, ...(tally.source === "table" && { site }) },
+    measure: { what: column, found: String(found), due: String(expected), ...(tally.source === "table" && { site }) },
     message:
       (isFile(site) && isTwice(tally, entry) ? "a file was written or appended twice: " : "") +
       `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, but ${expected} after a ` +

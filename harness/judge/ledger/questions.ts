@@ -8,8 +8,7 @@ import { PROCESSOR } from "../../model/run/outbound.ts";
 import { isRestored, keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { unreadWritesIn } from "../../model/run/unread-writes.ts";
-import { unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
+import { unreadWriteReasons, unwatchedStoreReason } from "../../model/run/watch-gaps.ts";
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
@@ -107,8 +106,8 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
 export function undecidedReasons(history: RunHistory): readonly string[] {
   const { run, scenarios, watchedTables } = history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
-  const { warnings = [], blindSpots = [], footprints = [], omitted = [] } = watchedTables ?? {};
-  const unread = unreadWritesIn(omitted, rulesIn(history)?.ignore ?? []);
+  const { warnings = [], blindSpots = [], footprints = [], gaps = {} } = watchedTables ?? {};
+  const unread = unreadWriteReasons(gaps, rulesIn(history)?.ignore ?? []);
   const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
   const routes = [...new Set(groups.flatMap(routeQuestions).map(({ name }) => name))];
   // These need an answer in every file.
@@ -121,7 +120,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
   const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
   const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name)).join(", ");
-  const store = unwatchedStoreReason(omitted);
+  const store = unwatchedStoreReason(gaps);
   const advice = store
     ? `, and ${store}`
     : ": let Idemproof start the database, name it in `tables.on`, or add `effects`";

@@ -108,7 +108,7 @@ async function recordAll(stage: Stage, progress: Progress) {
     if (recorded.length > 0) await target.restore(target.first, { restarts: true });
     recorded.push(await recordTwice(stage, target, one));
   }
-  return { recorded, unread: target.unrestored.map((one) => one.replace("not restored", "not counted")) };
+  return { recorded, unread: target.unrestored.map((one) => `a load counts only what it can restore, and ${one}`) };
 }
 
 async function learn(

@@ -1,6 +1,8 @@
 /** Compares each sum with what the users were told. `harmsOf` decides. */
+
 import { senseOfTable } from "../../judge/footprints/usual-names.ts";
 import { harmsOf } from "../../judge/ledger/harm.ts";
+import { routeAt } from "../../model/run/outbound.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { Books } from "./books.ts";
@@ -99,7 +101,7 @@ function excuseOf(
   if (site.kind === "rows" && harm === "twice" && addsUp && count <= 2 * failed)
     return note("All amounts are right, so tries that failed were booked and reversed");
   const undoing = [...grown.keys()].find(
-    (name) => name.endsWith(` at ${site.dependency}`) && journeys.every(({ unit }) => !unit.has(name)),
+    (name) => routeAt(name).dependency === site.dependency && journeys.every(({ unit }) => !unit.has(name)),
   );
   if (harm === "twice" && undoing) return gap(`${undoing} may have undone them: \`idemproof run\` decides that`);
   const isPlain = site.kind === "calls" ? mayRepeat : amounts.length === 0 && !steps.some(({ hasKey }) => hasKey);

@@ -26,6 +26,8 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly weakEvidence: readonly Warning[];
   /** Where an effect may have gone unseen, in sentences. */
   readonly blindSpots: readonly string[];
+  /** The places for which `watched.omitted` says that repeats may be hidden, by their ids. */
+  readonly inexact?: readonly string[];
   /** Only for a whole load that watched. */
   readonly watching?: LoadReport["watching"];
   /** Only for a whole load without a violation. */
@@ -58,6 +60,7 @@ export function together(one: Findings, other: Findings): Findings {
     watched: joinedWatched(one.watched, other.watched),
     weakEvidence: joinedWarnings([...one.weakEvidence, ...other.weakEvidence]),
     blindSpots: [...new Set([...one.blindSpots, ...other.blindSpots])],
+    ...((one.inexact ?? other.inexact) && { inexact: [...(one.inexact ?? []), ...(other.inexact ?? [])] }),
   };
 }
 

@@ -2,7 +2,7 @@
 import { proofBy } from "../../judge/proof/proof.ts";
 import { type Findings, NO_FINDINGS, omission, together } from "../judging/findings.ts";
 import type { JudgedWindow } from "../judging/judged-window.ts";
-import { slackText, unnamedText } from "../watching/place-findings.ts";
+import { slackText } from "../watching/place-findings.ts";
 import { type Balances, LoadPlanter } from "./load-planter.ts";
 import { EXCERPT_KEYS_MAX, excerptOf } from "./window-excerpt.ts";
 
@@ -30,7 +30,7 @@ export async function withLoadProof(
       return { ...NO_FINDINGS, weakEvidence: [{ ...question, harms: [...harms], choices: [...choices] }] };
     }
     // No line of the target file helps here.
-    const isSaid = findings.watched.omitted.some((text) => text.startsWith(unnamedText(share)));
+    const isSaid = findings.inexact?.includes(share.id);
     return isSaid ? NO_FINDINGS : omission(`${question.message}, because ${slackText(share)}`);
   });
   return { ...findings, ...remarks.reduce(together, findings), ...(proof.length > 0 && { proof: [...proof] }) };

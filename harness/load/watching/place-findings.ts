@@ -53,7 +53,8 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
   if (decision === undefined) {
     if (steps === 0 || unused === 0) return NO_FINDINGS;
     const hidden = share.may === Infinity ? "any number of them" : `up to ${countText(Math.min(unused, steps))}`;
-    return omission(`${unnamedText(share)}, and ${slackText(share)}: ${hidden} may be repeats`);
+    const text = `${changesTo(share)} name no operation, and ${slackText(share)}: ${hidden} may be repeats`;
+    return { ...omission(text), inexact: [share.id] };
   }
   if (!decision.isProved) return questionOf(decision, share, facts.rules, isAlone);
   if (decision.harm === "lost") return violationOf(decision);
@@ -65,11 +66,6 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
     );
   }
   return facts.isLimited || count === 0 ? { ...NO_FINDINGS, limited: count } : violationOf(decision);
-}
-
-/** How a remark about the place begins. */
-export function unnamedText(share: Share): string {
-  return `${changesTo(share)} name no operation`;
 }
 
 /** Why the operations may make more changes than they must. */

@@ -8,7 +8,7 @@ import { CALLS_OF_ONE_ID_MAX } from "../../environment/dependencies/settled-call
 import type { CallBatch, EndedCall } from "../../environment/dependencies/stand-in-thread.ts";
 import { Ties } from "../../environment/dependencies/ties.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
-import { type Outbound, type OutboundCall, siteOf } from "../../model/run/outbound.ts";
+import { type Outbound, type OutboundCall, routeAt, siteOf } from "../../model/run/outbound.ts";
 import { THREAD_CLOCK_MICROS } from "../../model/run/tolerances.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { outboundCallOf } from "../../runner/record-calls.ts";
@@ -88,7 +88,7 @@ export class StreamedCalls implements AttemptListener {
 
   /** All its writing calls went to routes that no sample is known to call. */
   isUnjudged(dependency: string): boolean {
-    const isOwn = (site: string): boolean => site.endsWith(siteOf({ dependency, route: "" }));
+    const isOwn = (site: string): boolean => routeAt(site).dependency === dependency;
     return [...this.unexplained].some(isOwn) && ![...this.#awaited.keys()].some(isOwn);
   }
 

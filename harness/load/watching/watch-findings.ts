@@ -2,7 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { RunFacts } from "../../model/run/event.ts";
-import { unreadWritesIn } from "../../model/run/unread-writes.ts";
+import { unreadWriteReasons } from "../../model/run/watch-gaps.ts";
 import { isListed } from "../../model/run/writes.ts";
 import {
   combinedViolations,
@@ -63,10 +63,8 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
   return [
     ...(failure === null ? [] : [gapOf(clean(`the change stream was lost: ${failure}. ${SWITCH_OFF}`))]),
     ...missing.map((reason) => gapOf(clean(`no table was watched, because ${reason}. ${SWITCH_OFF}`))),
-    ...unreadWritesIn(streams.found.omitted(), settings.tables.rules.ignore).map((text) => gapOf(clean(text))),
-    ...streams.found
-      .omitted()
-      .flatMap((text) => (missing.some((one) => text.includes(one)) ? [] : omission(clean(text)))),
+    ...unreadWriteReasons(streams.found.gaps(), settings.tables.rules.ignore).map((text) => gapOf(clean(text))),
+    ...streams.found.omitted().map((text) => omission(clean(text))),
     ...(unexplained.length === 0
       ? []
       : [omission(`not judged: ${unexplained.join(", ")} (its changes do not follow the requests)`)]),

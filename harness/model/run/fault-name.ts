@@ -13,11 +13,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   "replica-ended": "an exit of the process",
   "slow-commit": "a slow commit",
   "commit-refused": "a commit that the store refuses",
-  "slow-worker": "a delay of the worker",
   "kill-command": "a kill of the command",
-  "kill-worker": "a kill of the worker",
-  "pause-worker": "a freeze of the worker",
-  "worker-error": "an injected error in the worker",
   redeploy: "a deployment of another version",
   "skewed-clock": "a restart with a wrong clock",
   "write-refused": "a write that the database refuses",
@@ -43,12 +39,21 @@ const FAULTS: Readonly<Record<string, string>> = {
   "link-down": "a connection that is down",
 };
 
+/** The name of what they hit follows. */
+const WORKER_FAULTS: Readonly<Record<string, string>> = {
+  "slow-worker": "a delay of",
+  "kill-worker": "a kill of",
+  "pause-worker": "a freeze of",
+  "worker-error": "an injected error in",
+};
+
 /** Such as "`insert into orders` in mysql ends in a deadlock". */
 export function statementClause(fault: string, place: string): string {
   if (fault === "write-refused") return `the database refuses ${place}`;
   return fault === "reply-lost" ? `the reply to ${place} is lost` : `${place} ends in ${faultName(fault)}`;
 }
 
-export function faultName(id: string): string {
+export function faultName(id: string, worker = "the worker"): string {
+  if (id in WORKER_FAULTS) return `${WORKER_FAULTS[id]} ${worker}`;
   return FAULTS[id] ?? `the fault ${id}`;
 }

@@ -1,8 +1,9 @@
 /** What one fault-free operation writes, and how the operations of a scenario compare with it. */
+
 import type { Harm } from "../target/harm.ts";
 import { type Attempt, requestWithoutNames, withoutIds } from "../target/operation.ts";
 import type { Tally } from "./tally.ts";
-import type { Site } from "./writes.ts";
+import type { Site, WatchGaps } from "./writes.ts";
 
 /** Equal for requests that should leave the same footprint. */
 export function requestShape(attempt: Attempt): string {
@@ -43,6 +44,7 @@ export interface Question {
 export interface WatchedTables {
   readonly tables: readonly string[];
   readonly omitted: readonly string[];
+  readonly gaps: WatchGaps;
   readonly footprints: readonly {
     readonly operation: string;
     readonly name: string;

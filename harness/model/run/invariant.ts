@@ -87,7 +87,14 @@ export interface Violation {
   /** For a kind that counts: how many there are of `noun`, such as `effect` or `charge`, and how many are right. */
   readonly count?: { readonly noun: string; readonly found: number; readonly due: number };
   /** For a total or a state: the words for what was measured, and its table or column if it has one. */
-  readonly measure?: { readonly what: string; readonly site?: string | undefined } | undefined;
+  readonly measure?:
+    | {
+        readonly what: string;
+        readonly site?: string | undefined;
+        readonly found?: string | undefined;
+        readonly due?: string | undefined;
+      }
+    | undefined;
   /** The markers of the operations that suffer the harm. Default: that of the last attempt. */
   readonly markers?: readonly string[];
   /** For a kind about a header: its name. */

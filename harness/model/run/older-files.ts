@@ -2,10 +2,12 @@
  * Histories and reports of earlier releases have sentences and ids where today's have fields. This file matches what
  * those releases wrote, so its patterns never change. No other code should read our own sentences.
  */
+
 import type { Attempt } from "../target/operation.ts";
 import type { MemberFacts } from "./restored.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
+import type { WatchGaps } from "./writes.ts";
 
 /** The first match counts. */
 const SKIPS: readonly (readonly [pattern: RegExp, kind: SkipKind])[] = [
@@ -117,6 +119,12 @@ export function olderMeasure(expected: string): { readonly what: string; readonl
   return { what: expected.replace(/: .*/s, ""), site: MEASURE.exec(expected)?.[1] };
 }
 
+/** Both texts of a wrong total are its name, a colon, and its value. */
+export function olderAmounts({ expected, actual }: Readonly<Record<"expected" | "actual", string>>) {
+  const at = expected.lastIndexOf(": ");
+  return at < 0 ? {} : { what: expected.slice(0, at), found: actual.slice(at + 2), due: expected.slice(at + 2) };
+}
+
 /** Older histories show only by this reason of a skip that they come from `explore`. */
 export function olderSkipExplores(reason: string | null): boolean {
   return reason === "no time was left (--budget)";
@@ -135,4 +143,19 @@ export function olderLoadLimit(reasons: readonly string[]): "generator" | "missi
   return reasons.some((reason) => /^shards? \d[^:]* (missing|without a load\.json)/.test(reason))
     ? "missing-shard"
     : null;
+}
+
+export function olderWatchGaps(omitted: readonly string[]): WatchGaps {
+  const matches = (pattern: RegExp) => omitted.map((one) => pattern.exec(one)).filter((one) => one !== null);
+  const unread = matches(/^what (\S+) wrote to (.+?) could not be read\. /);
+  return {
+    stores: matches(/^writes to (.+) are not watched$/).map(([, store = ""]) => store),
+    missesWrites: matches(/^writes to /).length > 0,
+    unread: unread.map(([, command = "", table = ""]) => ({ table, command })),
+    isStreamLost: matches(/^the change stream was lost/).length > 0,
+  };
+}
+
+export function olderPhrases(wordsOfTrial: string): readonly string[] {
+  return wordsOfTrial.split(", then ");
 }

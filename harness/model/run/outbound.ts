@@ -163,8 +163,15 @@ export interface MainCall extends Route {
   readonly isRequired: boolean;
 }
 
+/** The id of a route among the places that a service writes to. Histories and target files have it. */
 export function siteOf({ dependency, route }: Route): string {
   return `${route} at ${dependency}`;
+}
+
+/** The inverse of `siteOf`. The name of a dependency has no space. */
+export function routeAt(site: string): Route {
+  const [, route = site, dependency = ""] = /(.*) at (.*)/.exec(site) ?? [];
+  return { route, dependency };
 }
 
 /** The idempotency key of a call, even if the target file does not say that its dependency honours keys. */

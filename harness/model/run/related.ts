@@ -1,8 +1,9 @@
 /** What the trials of a group of related messages left behind. Each trial has an object of its own, or restores a checkpoint. */
+
 import type { GroupKind } from "../target/related.ts";
 import type { Route } from "./outbound.ts";
 import type { RestoredRoute, TrialEnd } from "./restored.ts";
-import type { TableRules } from "./writes.ts";
+import type { TableRules, WatchGaps } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */
 export const GROUP_SCENARIOS: Readonly<Record<GroupKind, string>> = {
@@ -151,6 +152,8 @@ export interface RelatedGroup {
   readonly countedFields?: readonly string[];
   /** What was not watched or not sent, in sentences. */
   readonly omitted: readonly string[];
+  /** As in a `TableReading`. */
+  readonly gaps?: WatchGaps;
   /** Why the trials cannot show a pass, in sentences. */
   readonly obstacles: readonly string[];
   /** Work after the responses had stopped. */
@@ -198,4 +201,14 @@ export function isScheduledPair({ kind, members }: { kind: GroupKind; members: r
 /** The members that were accepted. */
 export function winnersOf({ sent, refused }: RelatedTrial): readonly string[] {
   return [...new Set(sent)].filter((one) => !(one in refused));
+}
+
+/** The id of a list in the response to a group's read request. An empty pointer stands for the whole response. */
+export function readPlaceOf(pointer: string): string {
+  return `the read request${pointer && ` at ${pointer}`}`;
+}
+
+/** The inverse of `readPlaceOf`. */
+export function pointerAt(readPlace: string): string {
+  return readPlace.replace(/^[^/]*/, "");
 }

@@ -9,6 +9,8 @@ export interface TrialPlan {
   readonly kind: TrialKind;
   /** Such as `return-page, then payment-succeeded`. */
   readonly words: string;
+  /** The parts of `words`, mostly one for each step. Older histories lack them. */
+  readonly phrases?: readonly string[];
   readonly steps: readonly ObjectStep[];
   /** Default: `plain`. */
   readonly variant?: Variant;

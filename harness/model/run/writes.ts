@@ -136,11 +136,28 @@ export interface TableReading {
   readonly busy?: readonly string[];
   /** What was not watched, and why, in sentences. */
   readonly omitted: readonly string[];
+  /** Older histories lack it, so read it with `gapsIn`. */
+  readonly gaps?: WatchGaps;
   /** The files whose changes are not complete, as `tables.ignore` would name them. */
   readonly lost?: readonly string[];
   /** Only the first environment of a run has samples. */
   readonly samples: readonly Sample[];
   readonly rules: TableRules;
+}
+
+export interface WatchGaps {
+  /** The stores of a kind that no run can watch. */
+  readonly stores?: readonly string[];
+  /** It has such a store, or a store or file that it failed to watch. */
+  readonly missesWrites?: boolean;
+  readonly unread?: readonly UnreadWrite[];
+  readonly isStreamLost?: boolean;
+}
+
+/** A write that a store has made, and whose value the run could not read. */
+export interface UnreadWrite {
+  readonly table: string;
+  readonly command: string;
 }
 
 /** `orders`, or `accounts.balance`. */
@@ -247,6 +264,3 @@ export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boo
   const once = timesIn("once").sort((one, other) => one - other);
   return retried.length > 0 && Math.min(...retried) > (once[once.length >> 1] ?? 0);
 }
-
-/** Begins a sentence in `omitted` of a reading. Histories have it, so it must not change. */
-export const LOST_STREAM = "the change stream was lost";

@@ -1,8 +1,9 @@
 /** The trials of an operation and Stripe's messages after it: in their order, in other orders, twice, at once, early, and late. */
+
 import type { TrialKind } from "../../model/run/related.ts";
 import type { HoldPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { mayRace, RETURN } from "./stripe-facts.ts";
-import { COMMITS_MAX, type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
+import { COMMITS_MAX, endingWith, type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
 
 /** One way in which things go on at Stripe after the operation. */
 export interface Story {
@@ -146,10 +147,7 @@ function race(story: Story, pair: readonly string[], step: ObjectStep, { waiting
 function setupTrials(story: Story, event: string): readonly TrialPlan[] {
   const steps = inTurn([...story.members, event]);
   const again = storyTrial(story, "repeat", steps);
-  return [
-    { ...storyTrial(story, "late-setup", steps), withheld: event },
-    { ...again, words: `${again.words} again` },
-  ];
+  return [{ ...storyTrial(story, "late-setup", steps), withheld: event }, endingWith(again, " again")];
 }
 
 function commitsOf({ canHoldCommits }: FlowShape, most: number, tables?: readonly string[]): readonly HoldPoint[] {

@@ -1,8 +1,9 @@
 /** The trials of a group of a target file. */
+
 import { isScheduledPair, type TrialKind } from "../../model/run/related.ts";
 import type { TrialPlan, Variant } from "../../model/run/trial-plan.ts";
 import type { GroupKind } from "../../model/target/related.ts";
-import { type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
+import { type GroupPlan, inTurn, trialOf, worded } from "./trial-steps.ts";
 
 /** The largest burst of one request. */
 const CLICKS_MAX = 6;
@@ -48,7 +49,7 @@ export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
 function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number): GroupPlan {
   const once = sequence("clean", [action]);
   const clean = [sequence("clean", []), sequence("clean", []), once, once];
-  const idle: TrialPlan = { ...sequence("idle", [action]), words: `${action} with nothing due` };
+  const idle: TrialPlan = { ...sequence("idle", [action]), ...worded([`${action} with nothing due`]) };
   const burstOf = (round: number) => Array<string>(kind === "once" && round % 3 === 1 ? CLICKS_MAX : 2).fill(action);
   return {
     clean: kind === "scheduled" ? [...clean, idle] : clean,
@@ -63,7 +64,7 @@ function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number):
 /** Two scheduled operations meet each other. Their own groups have the repeats and the faults. */
 function pairPlan(members: readonly string[], rounds: number): GroupPlan {
   const orders = ordersOf(members).map((order) => sequence("clean", order));
-  const idle: TrialPlan = { ...sequence("idle", members), words: `${members.join(" and ")} with nothing due` };
+  const idle: TrialPlan = { ...sequence("idle", members), ...worded([`${members.join(" and ")} with nothing due`]) };
   const clean = [sequence("clean", []), sequence("clean", []), ...orders, idle];
   return { ...racePlan(members, rounds), clean, twins: orders };
 }

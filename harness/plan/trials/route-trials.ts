@@ -132,7 +132,7 @@ export function sequenceTrial(
   members: readonly string[],
   more: Partial<TrialPlan> = {},
 ): TrialPlan {
-  return trialOf(kind, inTurn(members), { ...(members.length === 0 && { words: "no request" }), ...more });
+  return trialOf(kind, inTurn(members), { ...(members.length === 0 && { phrases: ["no request"] }), ...more });
 }
 
 export function afterFirstEffect(points: readonly HeardPoint[]): readonly HeardPoint[] {

@@ -49,8 +49,18 @@ export interface Disturbable {
 }
 
 export function trialOf(kind: TrialKind, steps: readonly ObjectStep[], more: Partial<TrialPlan> = {}): TrialPlan {
-  const words = steps.length === 0 ? "the setup alone" : steps.map(wordsOf).join(", then ");
-  return { kind, words: more.variant === "equal-times" ? `${words}, with equal timestamps` : words, steps, ...more };
+  const phrases = more.phrases ?? (steps.length === 0 ? ["the setup alone"] : steps.map(wordsOf));
+  const plan = { kind, ...worded(phrases), steps, ...more };
+  return more.variant === "equal-times" ? endingWith(plan, ", with equal timestamps") : plan;
+}
+
+export function worded(phrases: readonly string[]): Pick<TrialPlan, "words" | "phrases"> {
+  return { words: phrases.join(", then "), phrases };
+}
+
+export function endingWith(plan: TrialPlan, ending: string): TrialPlan {
+  const { phrases = [plan.words] } = plan;
+  return { ...plan, ...worded(phrases.with(-1, `${phrases.at(-1)}${ending}`)) };
 }
 
 /** Another trial in the story of the given one. */

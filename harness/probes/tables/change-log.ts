@@ -1,10 +1,12 @@
 /** The committed changes of one database during a run, whatever store it is. */
+import type { UnreadWrite } from "../../model/run/writes.ts";
 
 export interface ChangeLog extends AsyncDisposable {
   /** What the log cannot show, in sentences. */
   readonly omitted: readonly string[];
   /** The tables whose changes it no longer shows, as `tables.ignore` would name them. `omitted` says why. */
   readonly lost?: readonly string[];
+  readonly unread?: readonly UnreadWrite[];
   /** As of the last reading. */
   tables(): readonly TableShape[];
   /** Everything that is committed by now has at most this position. */

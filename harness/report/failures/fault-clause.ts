@@ -17,38 +17,17 @@ const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
   late: "responds late",
 };
 
-const WORDS: Readonly<Record<string, string>> = {
-  throw: "it gets an error",
-  hang: "it hangs",
-  "kill-replica": "a replica is killed",
-  "stop-replica": "a replica restarts",
-  "pause-replica": "a replica is frozen",
-  redeploy: "another version is deployed",
-  "skewed-clock": "a replica gets a wrong clock",
-  "sessions-ended": "the database ends its sessions",
-  "database-crash": "the database crashes",
-  "slow-commit": "it is slow",
-  "commit-refused": "the store refuses it",
-  "slow-worker": "the worker is held",
-  "worker-error": "the worker gets an error",
-  "kill-command": "the command is killed",
-  "kill-worker": "the worker is killed",
-  "pause-worker": "the worker is paused",
-  "store-evicts": "the store evicts keys",
-  "store-restarts": "the store restarts",
-  "store-fails-over": "the store fails over",
-} satisfies Partial<Record<FaultStep["fault"], string>>;
-
 /** `struck`: the statement that the fault hit in a trial. It replaces the number of the step. */
-export function faultClause(fault: FaultStep, struck?: string): string {
+export function faultClause(fault: FaultStep, struck?: string, worker = "the worker"): string {
+  const what = whatOf(fault, worker);
   const phase = fault.at?.phase;
   if (fault.statement !== undefined) return statementClause(fault.fault, struck ?? `statement ${fault.statement}`);
-  if (fault.database !== undefined) return whatOf(fault).replace(/^the (store|database)/, `only ${fault.database}`);
+  if (fault.database !== undefined) return what;
   if (struck !== undefined && fault.fault === "write-refused") return `the database refuses ${struck}`;
   if (struck !== undefined && fault.fault === "commit-refused")
     return `the store refuses ${struck.replace(/^before /, "")}`;
-  if (struck !== undefined && isPhaseOfWork(phase ?? "")) return `${whatOf(fault)} ${struck}`;
-  return `${whatOf(fault)}${phase === undefined ? "" : ` ${phaseWords(phase)}`}`;
+  if (struck !== undefined && isPhaseOfWork(phase ?? "")) return `${what} ${struck}`;
+  return `${what}${phase === undefined ? "" : ` ${phaseWords(phase)}`}`;
 }
 
 function phaseWords(phase: string): string {
@@ -57,13 +36,44 @@ function phaseWords(phase: string): string {
   return PHASES[phase] ?? (/^(before|after) /.test(phase) ? phase : `at ${phase}`);
 }
 
-function whatOf(fault: FaultStep): string {
+function whatOf(fault: FaultStep, worker: string): string {
   if (fault.fault === "delay") return `it is held for ${fault.ms} ms`;
-  if (fault.fault === "write-refused") return `the database refuses write or commit number ${fault.moment}`;
+  if (fault.fault === "write-refused")
+    return `${fault.database ? `only ${fault.database}` : "the database"} refuses write or commit number ${fault.moment}`;
   if (fault.fault === "processor")
     return `${fault.call ?? "the provider"} ${fault.behaviours.map((one) => CALL_WORDS[one.do]).join(", then ")}`;
   const link = "link" in fault ? fault.link : null;
-  const words = WORDS[fault.fault] ?? `inject ${faultWords({ fault: fault.fault, link, replica: null, phase: null })}`;
-  if (fault.at !== undefined) return words.replace("a replica", "its replica");
-  return words.replace("a replica", `replica ${fault.replica ?? 0}`);
+  return (
+    plainClauses(fault, worker)[fault.fault] ??
+    `inject ${faultWords({ fault: fault.fault, link, replica: null, phase: null })}`
+  );
+}
+
+function plainClauses(
+  { at, replica: number = 0, database: only }: FaultStep,
+  worker: string,
+): Partial<Record<FaultStep["fault"], string>> {
+  const replica = at === undefined ? `replica ${number}` : "its replica";
+  const [store, database] = only === undefined ? ["the store", "the database"] : [`only ${only}`, `only ${only}`];
+  return {
+    throw: "it gets an error",
+    hang: "it hangs",
+    "kill-replica": `${replica} is killed`,
+    "stop-replica": `${replica} restarts`,
+    "pause-replica": `${replica} is frozen`,
+    redeploy: "another version is deployed",
+    "skewed-clock": `${replica} gets a wrong clock`,
+    "sessions-ended": `${database} ends its sessions`,
+    "database-crash": `${database} crashes`,
+    "slow-commit": "it is slow",
+    "commit-refused": `${store} refuses it`,
+    "slow-worker": `${worker} is held`,
+    "worker-error": `${worker} gets an error`,
+    "kill-command": "the command is killed",
+    "kill-worker": `${worker} is killed`,
+    "pause-worker": `${worker} is paused`,
+    "store-evicts": `${store} evicts keys`,
+    "store-restarts": `${store} restarts`,
+    "store-fails-over": `${store} fails over`,
+  };
 }

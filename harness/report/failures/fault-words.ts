@@ -6,12 +6,16 @@ import type { TracedStep } from "../../model/run/trace.ts";
 type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck">;
 
 /** Such as "a kill of the process at replica 0 (after `insert into orders`)". `steps`: those since it fired. */
-export function faultWords({ fault, replica, link, phase, struck }: Fault, steps: readonly TracedStep[] = []): string {
+export function faultWords(
+  { fault, replica, link, phase, struck }: Fault,
+  steps: readonly TracedStep[] = [],
+  worker?: string,
+): string {
   const refused = steps.find((step) => step.type === "statement" && step.hasFailed);
   const isRead = fault === "write-refused" && refused?.type === "statement" && refused.kind === "read";
   const place = struck ?? (phase === null ? null : phaseWords(phase));
   return [
-    isRead ? "a read that the database refuses" : faultName(fault),
+    isRead ? "a read that the database refuses" : faultName(fault, worker),
     ...(link === null ? [] : [`on the ${link} link`]),
     ...(replica === null ? [] : [`at replica ${replica}`]),
     ...(place === null ? [] : [`(${place})`]),
@@ -19,10 +23,10 @@ export function faultWords({ fault, replica, link, phase, struck }: Fault, steps
 }
 
 /** What follows a response may be the rest of its request. Then no worker was hit. */
-export function withTrueVictim(words: string, { run }: History): string {
+export function workerIn({ run }: History): string {
   const endpoints = Object.values(run.endpoints);
   const hasNoWorker = endpoints.some((one) => one.isCommitLate) && !endpoints.some((one) => one.hasQueue);
-  return hasNoWorker ? words.replace("the worker", "the process") : words;
+  return hasNoWorker ? "the process" : "the worker";
 }
 
 /** `before-commit` becomes `before the commit`. Other phases are named after a step that was reached. */

@@ -3,7 +3,7 @@ import type { History } from "../../model/run/history.ts";
 import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn, trialIn } from "../../model/run/recipe.ts";
 import { neededIngredients, provingControls } from "../advice/experiment.ts";
 import type { ReportedRecipe, ReportedViolation } from "../report.ts";
-import { withTrueVictim } from "./fault-words.ts";
+import { workerIn } from "./fault-words.ts";
 import { lettersOf, recipeWords } from "./recipe-words.ts";
 
 export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViolation): ReportedRecipe {
@@ -13,11 +13,12 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
   const isOfReplica = trial.faults.some(({ fault }) => fault.endsWith("-replica") || fault === "redeploy");
   const wording = {
     letters,
+    worker: workerIn(trial),
     hasOverlap: ingredientsOf(steps).includes("overlap"),
     struck: allSteps(steps).filter((step) => step.do === "during").length === 1 ? trial.faults[0]?.struck : undefined,
     namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica"),
   };
-  const wordsOf = (some: Recipe["steps"]) => recipeWords(some, wording).map((words) => withTrueVictim(words, trial));
+  const wordsOf = (some: Recipe["steps"]) => recipeWords(some, wording);
   // That a failure needs its retry is worth a line only if it needs nothing else.
   const others = ingredientsOf(steps).filter((one) => one !== "second-replica" || trialIn(steps) === undefined);
   const telling = fine.filter(({ without }) => without !== "retry" || others.length === 1);

@@ -1,6 +1,7 @@
 /** The steps of a recipe, in words. Its operations are called A, B, and so on. */
 
 import { grouped } from "../../core/grouped.ts";
+import { olderPhrases } from "../../model/run/older-files.ts";
 import { plannedKey, requestsIn, trialIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -25,23 +26,24 @@ export interface Wording {
   readonly letters: ReadonlyMap<string, string>;
   readonly namesReplicas: boolean;
   readonly hasOverlap: boolean;
+  /** The name of what works after a response. */
+  readonly worker?: string;
   /** What the only fault of the recipe hit. */
   readonly struck?: string | undefined;
 }
 
-export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
+export function recipeWords(steps: readonly Step[], wording: Wording): string[] {
   const trial = trialIn(steps);
   if (trial !== undefined)
     return trialWords(
       trial,
       steps.some((step) => step.do === "related" && step.kind === "scheduled"),
     );
-  // Only a request with a fault is likely to need its retries, and a later step may name them anyway.
-  const all = new Words(wording)
+  const writer = new Words(wording);
+  // The next step may name the retries anyway.
+  const all = writer
     .of(steps)
-    .filter(
-      (words, at, each) => words !== MAY_RETRY || (each[at - 1]?.endsWith(")") && !each[at + 1]?.includes("retry ")),
-    );
+    .filter((words, at, each) => words !== MAY_RETRY || !writer.retries.has(each[at + 1] ?? ""));
   const folded = all.flatMap((words, index) => {
     const end = all.findIndex((other, at) => at > index && other !== words);
     const times = (end < 0 ? all.length : end) - index;
@@ -53,9 +55,12 @@ export function recipeWords(steps: readonly Step[], wording: Wording): readonly 
 }
 
 /** The members of a group have names, so they need no letters. */
-function trialWords({ words, steps, withheld }: TrialPlan, isScheduled: boolean): readonly string[] {
+function trialWords(
+  { words, phrases = olderPhrases(words), steps, withheld }: TrialPlan,
+  isScheduled: boolean,
+): string[] {
   const verb = isScheduled ? "run" : "send";
-  const all = steps.length === 0 ? [] : words.split(", then ");
+  const all = steps.length === 0 ? [] : phrases;
   const sent = all.flatMap((one, index) => {
     const step = steps[index];
     if (step?.do === "fail") return [`${verb} ${one}`, isScheduled ? "run it again" : MAY_RETRY];
@@ -66,10 +71,13 @@ function trialWords({ words, steps, withheld }: TrialPlan, isScheduled: boolean)
 }
 
 class Words {
+  /** The words of the steps that retry. */
+  readonly retries = new Set<string>();
   readonly #wording: Wording;
   readonly #sent: AttemptPlan[] = [];
   /** What happens to the next attempt of an operation. */
   readonly #clauses = new Map<string, string[]>();
+  #isLastFaulted = false;
 
   constructor(wording: Wording) {
     this.#wording = wording;
@@ -95,8 +103,15 @@ class Words {
       case "persist": {
         const isRetry = step.attempts.every((one) => this.#hasSent(one));
         const requests = this.#several(step.attempts, "");
-        if (!isRetry) return [`send ${requests}${step.attempts.length > 1 ? " at once" : ""}`, MAY_RETRY];
-        return [`${step.only === "unanswered" ? "if needed, " : ""}retry ${requests} until the response is final`];
+        // Only a request with a fault is likely to need its retries.
+        if (!isRetry)
+          return [
+            `send ${requests}${step.attempts.length > 1 ? " at once" : ""}`,
+            ...(this.#isLastFaulted ? [MAY_RETRY] : []),
+          ];
+        const retry = `${step.only === "unanswered" ? "if needed, " : ""}retry ${requests} until the response is final`;
+        this.retries.add(retry);
+        return [retry];
       }
       case "together":
         return [`at the same time: ${step.lanes.map((lane) => `[${this.of(lane).join(", ")}]`).join(" and ")}`];
@@ -120,7 +135,7 @@ class Words {
     const victim = fault.fault === "processor" ? fault.operation : fault.at?.operation;
     const only = inside.length === 1 && !fault.fault.endsWith("-replica") ? inside[0]?.operation : undefined;
     const operation = victim ?? only;
-    const clause = faultClause(fault, this.#wording.struck);
+    const clause = faultClause(fault, this.#wording.struck, this.#wording.worker);
     if (operation !== undefined) {
       this.#clauses.set(operation, [...(this.#clauses.get(operation) ?? []), clause]);
       return this.of([...steps, ...meanwhile]);
@@ -142,6 +157,7 @@ class Words {
     const operations = [...grouped(attempts, ({ operation }) => operation).values()];
     if (operations.length > NAMED_MAX) {
       this.#sent.push(...attempts);
+      this.#isLastFaulted = false;
       return `${attempts.length} requests with ${new Set(attempts.map(plannedKey)).size} keys`;
     }
     const words = operations.map((same) => {
@@ -177,6 +193,7 @@ class Words {
       ...(this.#wording.namesReplicas && replica >= 0 ? [`to replica ${replica}`] : []),
       ...(clauses.length > 0 ? [`(${clauses.join("; ")})`] : []),
     ];
+    this.#isLastFaulted = clauses.length > 0;
     this.#clauses.delete(operation);
     this.#sent.push(attempt);
     return words.join(" ");

@@ -1,7 +1,9 @@
 /** Joins the reports of the parts of a target file, so that the usual reporters show one summary and one verdict. */
+
 import { grouped } from "../../core/grouped.ts";
 import { together } from "../../judge/reconciliation.ts";
 import { worstOf } from "../../model/run/invariant.ts";
+import { missesWrites } from "../older-report.ts";
 import { withFewQuestions } from "../remarks/few-questions.ts";
 import { sourcesOf } from "../remarks/sources.ts";
 import { omittedIn } from "../remarks/uncalled.ts";
@@ -124,6 +126,7 @@ function joinedWatched(reports: readonly Report[]): Report["watched"] {
     dependencies: union("dependencies"),
     queries: union("queries"),
     omitted: [...new Set(reports.flatMap((report) => omittedIn(report, reports)))],
+    missesWrites: reports.some(missesWrites),
     rules: reports.find(({ watched }) => watched?.rules)?.watched?.rules,
     groups: reports.find(({ watched }) => watched?.groups)?.watched?.groups,
     ...(reports.every(({ watched }) => watched?.isReceiver) && { isReceiver: true }),

@@ -52,7 +52,14 @@ test("a key that failed at every retry is the first next step", () => {
 test("effects get no tick while a counted table could not be checked", () => {
   const judgement = changed(answer(422));
   const stateWith = (blindSpots: readonly string[]) => {
-    const watchedTables = { tables: ["orders"], omitted: blindSpots, footprints: [], warnings: [], blindSpots };
+    const watchedTables = {
+      tables: ["orders"],
+      omitted: blindSpots,
+      footprints: [],
+      gaps: {},
+      warnings: [],
+      blindSpots,
+    };
     const watched = { ...judgement, history: { ...judgement.history, watchedTables } };
     expect(disagreementsIn(watched)).toEqual([]);
     return reportOf(watched).summary?.twice.state;

@@ -34,6 +34,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       ),
       ...(run.rules && { rules: [...run.rules] }),
       omitted: [...omitted, ...calls.omitted, ...(run.groupKinds?.includes("journey") ? [] : untestedTexts(run))],
+      missesWrites: watchedTables?.gaps.missesWrites ?? false,
       ...(missed.size > 0 && { missedTrials: [...missed] }),
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),

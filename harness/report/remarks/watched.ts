@@ -16,6 +16,7 @@ export const watchedSchema = z.strictObject({
   rules: z.array(z.string()).optional().describe("The names of the `rules` of the target file, if it has any"),
   /** What was not watched, and why, in sentences. */
   omitted: z.array(z.string()),
+  missesWrites: z.boolean().optional().describe("The service has a store or a file whose writes were not watched"),
   missedTrials: z.array(z.string()).optional().describe("The trials of journeys whose hold or fault was not reached"),
   /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
   isReceiver: z.literal(true).optional(),

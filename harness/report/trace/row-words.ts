@@ -7,7 +7,7 @@ import { movesMoney, type OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import { gistOf, isCommand } from "../../model/target/command.ts";
 import { describe, type IndeterminateReason } from "../../model/target/operation.ts";
-import { faultWords, withTrueVictim } from "../failures/fault-words.ts";
+import { faultWords, workerIn } from "../failures/fault-words.ts";
 import { addedHeaders } from "../failures/request-difference.ts";
 import type { TraceRow } from "../reported-trace.ts";
 import type { Case } from "./case.ts";
@@ -30,7 +30,7 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
       return { kind: "response", by: cast.labelOf(entry.request), ...responseWords(entry.request, cast, shown) };
     case "fault": {
       const steps = cast.deeds.map(({ step }) => step).filter(({ endedAt }) => (endedAt ?? 0) >= entry.fault.from);
-      return { kind: "fault", by: "", text: withTrueVictim(faultWords(entry.fault, steps), cast.history) };
+      return { kind: "fault", by: "", text: faultWords(entry.fault, steps, workerIn(cast.history)) };
     }
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };

@@ -2,7 +2,8 @@
 
 import { settleAll } from "../../core/settle-all.ts";
 import { probeDirectory, type RunningTarget } from "../../environment/running-target.ts";
-import { isFile } from "../../model/run/writes.ts";
+import { unwatchedStoreText } from "../../model/run/watch-gaps.ts";
+import { isFile, type WatchGaps } from "../../model/run/writes.ts";
 import type { Target, TargetFile } from "../../model/target/target.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { openFileLog, sqliteLogs, storeAt } from "../../stores/list.ts";
@@ -16,8 +17,9 @@ export interface Logs {
   readonly logs: readonly ChangeLog[];
   /** Why a database that must be watched has no log. */
   readonly missing: readonly string[];
-  /** What is not watched, in sentences. */
+  /** What else is not watched, in sentences. */
   omitted(): readonly string[];
+  gaps(): WatchGaps;
 }
 
 /** A `Stage` is one. Apart from its signal, it can go to another thread. */
@@ -42,7 +44,12 @@ export async function openLogs(
   const { target, running, signal } = stage;
   const { tables, effects } = target.file;
   if (tables?.watch === false)
-    return { logs: [], missing: [], omitted: () => ["no table is watched, because tables.watch is false"] };
+    return {
+      logs: [],
+      missing: [],
+      omitted: () => ["no table is watched, because tables.watch is false"],
+      gaps: () => ({}),
+    };
   const places = placesOf(target.file, Object.keys(running.databases));
   const values = requestWords(target);
   const open = (place: string): readonly Promise<ChangeLog | string>[] => {
@@ -81,23 +88,26 @@ export async function openLogs(
   // Redis, or a file that the target file does not name, may be a cache. It must not stop the watching of other databases.
   const missing = all.slice(0, needed.length).filter((one) => typeof one === "string");
   const logs = missing.length === 0 ? all.filter((one) => typeof one !== "string") : [];
-  const instead = effects === undefined ? "or name the effects with `effects`" : "`effects` was used instead";
-  const reasons = all
-    .filter((one) => typeof one === "string")
-    .map((reason) =>
-      logs.length > 0 || reason.startsWith("writes to")
-        ? reason
-        : `no table was watched, because ${reason}; ${instead}`,
-    );
+  const reasons = all.slice(needed.length).filter((one) => typeof one === "string");
   const isWanted = wantsFiles || logs.length > 0;
   const search = { folder: running.folder, scratch: running.names["scratch"], ignored: tables?.ignore ?? [] };
   const hasMongo = running.otherServers?.some((server) => server.startsWith("MongoDB")) ?? false;
   const ofFiles = missing.length === 0 ? await openFileLog({ ...search, hasMongo, isWanted, isEndless }) : null;
   if (ofFiles !== null) for (const list of [logs, opened]) list.push(ofFiles);
-  const others = otherStores(stage, places);
+  const stores = unwatchableStores(running);
+  const others = [...omittedStores(running, places), ...stores.map(unwatchedStoreText)];
   const hasNoStore = running.folder !== undefined && logs.length + all.length + others.length === 0 && !effects;
   const rest = hasNoStore && !tables?.ignore?.some(isFile) ? [NO_STORE] : others;
-  return { logs, missing, omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...rest] };
+  return {
+    logs,
+    missing,
+    omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...rest],
+    gaps: () => ({
+      stores,
+      missesWrites: stores.length + reasons.length > 0 || logs.some((log) => log.lost?.length),
+      unread: logs.flatMap((log) => log.unread ?? []),
+    }),
+  };
 }
 
 /** Names of the run's databases, and URLs. */
@@ -109,16 +119,22 @@ function placesOf(
   return [...new Set(tables?.on === undefined ? [...started, ...queried] : [tables.on].flat())];
 }
 
-function otherStores({ running }: Watched, watched: readonly string[]): readonly string[] {
-  const started = Object.entries(running.databases).flatMap(([name, url]) => {
+function unwatchableStores({
+  databases,
+  otherServers = [],
+  unknownStores = [],
+}: Watched["running"]): readonly string[] {
+  const started = Object.entries(databases).flatMap(([name, url]) => {
     const store = storeAt(url);
-    if (store?.changeLog === undefined) return `writes to ${store?.title ?? name} are not watched`;
-    return watched.includes(name) ? [] : `the database ${name} is not watched, because tables.on does not name it`;
+    return store?.changeLog ? [] : (store?.title ?? name);
   });
+  return [...new Set(started), ...otherServers, ...unknownStores.map((service) => `the compose service ${service}`)];
+}
+
+function omittedStores({ databases, broker }: Watched["running"], watched: readonly string[]): readonly string[] {
+  const unnamed = Object.entries(databases).filter(([name, url]) => storeAt(url)?.changeLog && !watched.includes(name));
   return [
-    ...new Set(started),
-    ...(running.broker === null ? [] : ["messages that the service publishes to RabbitMQ are not watched"]),
-    ...(running.otherServers ?? []).map((server) => `writes to ${server} are not watched`),
-    ...(running.unknownStores ?? []).map((service) => `writes to the compose service ${service} are not watched`),
+    ...unnamed.map(([name]) => `the database ${name} is not watched, because tables.on does not name it`),
+    ...(broker === null ? [] : ["messages that the service publishes to RabbitMQ are not watched"]),
   ];
 }

@@ -8,11 +8,11 @@ import {
   isListed,
   isPattern,
   isRepeatedByRetries,
-  LOST_STREAM,
   type Span,
   type TableReading,
   type TableRules,
   type Trait,
+  type WatchGaps,
 } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -23,6 +23,7 @@ import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
 import { withoutExpiring } from "./expiring-rows.ts";
+import type { Logs } from "./open-logs.ts";
 import { checkRestarts, type UsualTables } from "./start-check.ts";
 import { StrayWork } from "./stray-work.ts";
 
@@ -41,7 +42,7 @@ interface Parts {
   /** Null: no database of this environment has a stream. */
   readonly probe: TableProbe | null;
   readonly rules: TableRules;
-  readonly omitted: () => readonly string[];
+  readonly found: Logs;
   /** The watch of the environment that has the samples. Null: it is this one. */
   readonly first: TableWatch | null;
 }
@@ -217,10 +218,25 @@ export class TableWatch {
 
   /** What is watched, what is not, and why a stream was lost. */
   get scope(): Readonly<Record<"tables" | "omitted" | "failure", readonly string[]>> {
-    const { probe, omitted } = this.#parts;
+    const { stage, probe, found } = this.#parts;
+    const instead = stage.target.file.effects ? "`effects` was used instead" : "or name the effects with `effects`";
+    const missing = found.missing.map((reason) => `no table was watched, because ${reason}; ${instead}`);
     const tables = probe?.databases.flatMap(({ log }) => log.tables().map(({ name }) => name)) ?? [];
-    const failure = this.#failure === null ? [] : [`${LOST_STREAM}, so no table was judged: ${this.#failure}`];
-    return { tables: failure.length > 0 ? [] : tables, omitted: omitted(), failure };
+    const failure =
+      this.#failure === null ? [] : [`the change stream was lost, so no table was judged: ${this.#failure}`];
+    return { tables: failure.length > 0 ? [] : tables, omitted: [...missing, ...found.omitted()], failure };
+  }
+
+  /** Without secrets. */
+  get gaps(): WatchGaps {
+    const clean = (text: string): string => redacted(text, this.#parts.stage.secrets);
+    const { stores = [], unread = [], missesWrites = false } = this.#parts.found.gaps();
+    return {
+      stores: stores.map(clean),
+      missesWrites,
+      unread: unread.map(({ table, command }) => ({ table: clean(table), command })),
+      isStreamLost: this.#failure !== null,
+    };
   }
 
   get hasLog(): boolean {
@@ -270,6 +286,7 @@ export class TableWatch {
       quiet,
       ...(!quiet && this.#busy && { busy: this.#busy }),
       omitted: sentences,
+      gaps: this.gaps,
       ...(lost.length > 0 && { lost }),
       rules,
     };

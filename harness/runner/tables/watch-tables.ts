@@ -39,11 +39,12 @@ export async function watchTables(
   const open = async (stage: Stage): Promise<void> => {
     // Only the first environment of a run has had requests by now, and that of a group has had none.
     const wantsFiles = watched.length > 0 || stage.target.isRelated === true;
-    const { logs, omitted } = await openLogs(stage, isOwnServer, opened, false, wantsFiles);
+    const found = await openLogs(stage, isOwnServer, opened, false, wantsFiles);
+    const { logs, missing } = found;
     watched.push(...logs);
     const probe = logs.length > 0 ? new TableProbe(logs, shared) : null;
-    if (probe !== null || omitted().length > 0)
-      stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first: first.state.tables ?? null });
+    if (probe !== null || missing.length + found.omitted().length > 0)
+      stage.state.tables = new TableWatch({ stage, probe, rules, found, first: first.state.tables ?? null });
   };
   try {
     await open(first);

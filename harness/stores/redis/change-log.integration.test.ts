@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { RunningServer } from "../../environment/server.ts";
-import { unreadWritesIn } from "../../model/run/unread-writes.ts";
+import { unreadWriteReasons } from "../../model/run/watch-gaps.ts";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
@@ -159,7 +159,7 @@ describe("the log of Redis", { tags: "redis" }, () => {
     await sendAtOnce(...commands);
     await commitsOf(log);
     expect(log.lost).toEqual(["redis:voucher:*"]);
-    expect(unreadWritesIn(log.omitted, [])).toEqual([expect.stringContaining('"redis:voucher:*" to tables.ignore')]);
+    expect(unreadWriteReasons(log, [])).toEqual([expect.stringContaining('"redis:voucher:*" to tables.ignore')]);
   });
 
   test("ends with the rows that Redis holds, after any commands", async () => {

@@ -5,7 +5,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
-import { unreadWriteText } from "../../model/run/unread-writes.ts";
+import { unreadWriteText } from "../../model/run/watch-gaps.ts";
+import type { UnreadWrite } from "../../model/run/writes.ts";
 import type { ChangeLog, Commit, RowRewrite, StoredRow, Values } from "../../probes/tables/change-log.ts";
 import { LogMarks } from "../log-marks.ts";
 import type { ChangeLogOptions } from "../store.ts";
@@ -75,7 +76,11 @@ class RedisLog implements ChangeLog {
   }
 
   get omitted(): readonly string[] {
-    return [...this.#builder.unread].map(([table, command]) => unreadWriteText(table, command));
+    return this.unread.map(unreadWriteText);
+  }
+
+  get unread(): readonly UnreadWrite[] {
+    return [...this.#builder.unread].map(([table, command]) => ({ table, command }));
   }
 
   get lost(): readonly string[] {

@@ -1,4 +1,5 @@
 /** What the trials of one story show about its measures together: which are effects, and which are logs. No name counts here. */
+import { routeAt } from "../../../model/run/outbound.ts";
 import { type RelatedGroup, type RelatedTrial, storyOf } from "../../../model/run/related.ts";
 import type { Role } from "../../footprints/roles.ts";
 import { Measure, type Site } from "./related-measure.ts";
@@ -99,7 +100,7 @@ export class GroupEvidence {
 
   /** Did the trial make any call to the dependency of this route? */
   hasCallBeside(route: Measure, trial: RelatedTrial): boolean {
-    const dependencyOf = (one: Measure): string => this.siteOf(one).place.replace(/.* at /, "");
+    const dependencyOf = (one: Measure): string => routeAt(this.siteOf(one).place).dependency;
     const calls = this.measures.filter((one) => one.source === "call" && one.isWrittenIn(trial));
     return calls.some((one) => dependencyOf(one) === dependencyOf(route));
   }

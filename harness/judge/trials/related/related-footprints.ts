@@ -1,7 +1,9 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
+
 import { grouped } from "../../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../../model/run/footprint.ts";
 import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../../../model/run/related.ts";
+import { gapsIn } from "../../../model/run/watch-gaps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { keyQuestion } from "../../evidence/calls/key-question.ts";
 import { routeFootprints, routeObstacles, routeQuestions } from "../restored/route-notes.ts";
@@ -49,7 +51,7 @@ export function relatedTables(given: readonly RelatedGroup[]): WatchedTables {
     ).values(),
   ];
   const warnings = [...groups.flatMap(keyQuestions), ...routes.flatMap(routeQuestions)];
-  return { tables, footprints: distinct.map(([first]) => first), omitted, warnings, blindSpots };
+  return { tables, footprints: distinct.map(([first]) => first), omitted, gaps: gapsIn(groups), warnings, blindSpots };
 }
 
 function keyQuestions({ name, resentCalls = [] }: RelatedGroup): readonly Question[] {

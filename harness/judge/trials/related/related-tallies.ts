@@ -1,7 +1,8 @@
 /** Tells the ledger how each trial of a group differs from what the clean trials leave behind. */
+
 import type { Question } from "../../../model/run/footprint.ts";
-import { dependencyLine, routeListLine, safeLine } from "../../../model/run/outbound.ts";
-import { echoesSetup, measureName, type RelatedTrial } from "../../../model/run/related.ts";
+import { dependencyLine, routeAt, routeListLine, safeLine } from "../../../model/run/outbound.ts";
+import { echoesSetup, measureName, pointerAt, type RelatedTrial } from "../../../model/run/related.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { choicesFor, lineFor, rowWordsOf } from "../../../model/run/writes.ts";
 import { type Comparison, WEIGHTS } from "../../ledger/harm.ts";
@@ -55,11 +56,10 @@ export function answersFor(evidence: GroupEvidence, measure: Measure): Question[
   const site = evidence.siteOf(measure);
   const mayBeRare = measure.isVarying || measure.steps.every((step) => step === 0);
   if (measure.source === "table") return choicesFor([measureName(site)], rules, mayBeRare && !measure.isSometimes);
-  const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
-  if (measure.source === "call" && route && dependency) {
-    const call = { route, dependency };
+  const call = routeAt(site.place);
+  if (measure.source === "call" && call.dependency) {
     const isLostByFault = evidence.trials.some((one) => one.fault && measure.sizeIn(one) === 0);
-    const mayDrop = { when: "if only a fault may lose it", line: dependencyLine(dependency, "atMostOnce: true") };
+    const mayDrop = { when: "if only a fault may lose it", line: dependencyLine(call.dependency, "atMostOnce: true") };
     const mayLack = { when: "if only some operations make it", line: routeListLine("optional", call) };
     return [
       { when: "if it is an effect", line: routeListLine("required", call) },
@@ -68,7 +68,7 @@ export function answersFor(evidence: GroupEvidence, measure: Measure): Question[
       ...(isLostByFault && !measure.has("money") ? [mayDrop] : []),
     ];
   }
-  const field = `${/ at (.*)/.exec(site.place)?.[1] ?? ""}${site.column ?? ""}`;
+  const field = `${pointerAt(site.place)}${site.column ?? ""}`;
   if (measure.source !== "read" || !field.startsWith("/")) return [];
   const lineOf = (key: string, fields: readonly string[]): string =>
     `related.${name}.read.${key}: [${[...fields, field].join(", ")}]`;

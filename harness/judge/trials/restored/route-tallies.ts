@@ -1,6 +1,8 @@
 /** Gives the ledger what each trial on a checkpoint shows. */
+
 import { grouped } from "../../../core/grouped.ts";
 import type { Question } from "../../../model/run/footprint.ts";
+import { routeAt } from "../../../model/run/outbound.ts";
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../../model/run/state-changes.ts";
 import type { Tally } from "../../../model/run/tally.ts";
@@ -40,8 +42,8 @@ export function routeLineOf({ restored: { journey, route } }: RestoredGroup, ans
 }
 
 export function choicesAt(group: RestoredGroup, difference: StateDifference): Question["choices"] {
-  const [, route, dependency] = /(.*) at (.*)/.exec(difference.change.place) ?? [];
-  if (difference.change.kind !== "call" || !route || !dependency)
+  const { route, dependency } = routeAt(difference.change.place);
+  if (difference.change.kind !== "call" || !dependency)
     return choicesFor([siteOfDifference(difference)], group.rules, difference.side === "missing");
   return [
     { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },

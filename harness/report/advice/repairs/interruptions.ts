@@ -9,7 +9,7 @@ import {
 } from "../../../judge/evidence/responses/responses.ts";
 import { isWorkFault } from "../../../model/run/work.ts";
 import { isFile } from "../../../model/run/writes.ts";
-import { withTrueVictim } from "../../failures/fault-words.ts";
+import { workerIn } from "../../failures/fault-words.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
@@ -119,7 +119,7 @@ export const confirmAfterCommit: Repair = {
     if (successes.some(({ attempt }) => attempt.fingerprint !== first.attempt.fingerprint)) return null;
     return {
       facts: [
-        `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${withTrueVictim(faultWords(fault), incident.history)}.`,
+        `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${faultWords(fault, [], workerIn(incident.history))}.`,
         effects?.length === 0 ? effectsFact(incident) : `${violation.message}.`,
       ],
       attempts: isDuring(fault, first) ? [first] : [first, incident.attempts.at(-1) ?? first],

@@ -1,4 +1,5 @@
 /** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
+import { isPattern } from "../../../model/run/writes.ts";
 import type { Report } from "../../report.ts";
 
 export type Evidence = Pick<Report, "watched" | "orders"> & {
@@ -9,10 +10,9 @@ const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|r
 
 /** The SQL table in which the service keeps its keys. */
 export function keyTableIn({ watched }: Evidence): string | undefined {
-  const tables = watched?.footprints?.filter(
-    ({ name, seen }) => !/^(redis|file):/.test(name) && /\brows?\b/.test(seen),
-  );
-  return tables?.find(({ role }) => role === "key record")?.name;
+  // A column has the name of its table at the start, so the table comes first.
+  const names = watched?.footprints?.flatMap(({ name, role }) => (role === "key record" ? name : []));
+  return names?.sort().find((name) => !isPattern(name));
 }
 
 /** A name that suggests an operation on something that exists. */
@@ -27,9 +27,7 @@ export function seesStatements({ watched, orders = [] }: Evidence): boolean {
 
 /** The service wrote to MySQL or SQLite. */
 export function usesOtherDatabase({ watched, scenarios = [] }: Evidence): boolean {
-  const hasRows = (watched?.footprints ?? []).some(
-    ({ name, seen }) => /\brows?\b/.test(seen) || !/^(redis|file):/.test(name),
-  );
+  const hasRows = (watched?.footprints ?? []).some(({ name }) => !isPattern(name));
   return hasRows && scenarios.some(({ skipKind }) => skipKind === "no-postgres");
 }
 

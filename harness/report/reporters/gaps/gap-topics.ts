@@ -1,4 +1,5 @@
 /** Names what a skipped check would have tested. For a kind without a topic, the reports print the skip's sentence. */
+import { missesWrites } from "../../older-report.ts";
 import type { Report } from "../../report.ts";
 import { actingNameIn, type Evidence, keyTableIn, seesStatements, usesOtherDatabase } from "./gap-evidence.ts";
 
@@ -46,7 +47,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     fix: 'effects: { sql: "select <column> as operation from <table>", on: postgres }',
     rank: RANKS.blind,
     seen: ({ watched }) =>
-      watched?.omitted.some((one) => one.startsWith("writes to "))
+      missesWrites({ watched })
         ? {
             topic: "effects in a store that is not watched",
             fix: 'effects: { command: "<print the effects as JSON>" }',

@@ -1,7 +1,9 @@
 /** After the last trial of a journey, replays its failures and its questions with the line hook. */
+
 import { grouped } from "../../../core/grouped.ts";
 import type { Source } from "../../../core/source-line.ts";
 import { until } from "../../../environment/until.ts";
+import { routeAt } from "../../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import type { Trace } from "../../../model/run/trace.ts";
@@ -84,7 +86,7 @@ function ofQuestion(group: RestoredGroup, plays: CleanPlays, sources: Map<Restor
   const { place, kind } = plays.tools.stage.questionedChange?.(group) ?? {};
   if (place === undefined) return [];
   const isThere = (one: Sent): boolean =>
-    kind === "call" ? isSentAs(one, place.replace(/ at \S+$/, "")) : one.writes.includes(baseNameOf(place));
+    kind === "call" ? isSentAs(one, routeAt(place).route) : one.writes.includes(baseNameOf(place));
   const keep = (sent: readonly Sent[]) => sources.set(group, sharedSource(sent.filter(isThere)));
   return [
     { plays, plan: sequenceTrial("clean", [group.name, group.name]), isDone: (sent) => sent.some(isThere), keep },

@@ -1,8 +1,10 @@
 /** Sends many requests of one kind in turn, and races the next two. */
+
 import { counted } from "../../../core/counted.ts";
 import { Failure } from "../../../core/fail.ts";
 import type { AfterRepeats, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "../../../plan/trials/route-trials.ts";
+import { endingWith } from "../../../plan/trials/trial-steps.ts";
 import { type Extent, handlerOf, tryHolds } from "../checkpoints/own-trials.ts";
 import type { Play } from "../checkpoints/play.ts";
 import { furtherObjects } from "./further-objects.ts";
@@ -46,7 +48,7 @@ export async function raceAfter(
     ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
     ...burstTrials(ours, other),
   ];
-  const fromStart = (plan: TrialPlan): TrialPlan => ({ ...plan, ...start, words: `${plan.words}, ${start.story}` });
+  const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
   // The jobs come first, because they may also meet by chance in the other trials.
   for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
     await tryHolds(run, some.map(fromStart), handler, extent);

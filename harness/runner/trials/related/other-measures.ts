@@ -1,7 +1,9 @@
 /** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
+
 import { parseJson, pointerTo } from "../../../core/json.ts";
 import { covers } from "../../../environment/dependencies/declared-routes.ts";
 import { movesMoney, NEW_TERMS, type Route, siteOf } from "../../../model/run/outbound.ts";
+import { readPlaceOf } from "../../../model/run/related.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { ROW_SOURCES } from "../../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../../stage.ts";
@@ -14,7 +16,6 @@ import { undoneCalls } from "./undone-calls.ts";
 
 type Readers = ReadonlyMap<Trial, CellReader>;
 
-const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
 /** Returns the routes whose calls were repeated under a key that the file does not declare. Those repeats are not counted. */
@@ -109,7 +110,7 @@ export async function measureReads(
     outcomes.push(outcome);
     const document = outcome.status < 300 ? (parseJson(outcome.body.text) ?? outcome.body.text) : null;
     const addRow = (value: unknown, pointer: string, cells = new Map<string, Cell>()): void => {
-      const place = `${READ}${pointer && ` at ${pointer}`}`;
+      const place = readPlaceOf(pointer);
       const add = (inner: unknown, path: string): void => {
         if (inner === null || read.ignore.includes(pointer + path)) return;
         if (Array.isArray(inner)) for (const item of inner) addRow(item, pointer + path || "/");

@@ -126,6 +126,7 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
     ignoredFields: read?.ignore ?? null,
     ...(read && { countedFields: read.count }),
     omitted: omitted.map(clean),
+    gaps: stage.state.tables?.gaps ?? {},
     obstacles: obstacles.map(clean),
   };
 }

@@ -34,7 +34,7 @@ export async function surveyOf(flow: Flow, first: FirstFlow, runner: ObjectRunne
   // A message may do its work only if it comes first, or early.
   const orders = [messages.toReversed(), ...messages.slice(1, -1).map((one) => [one])];
   const plans = [cleanTrial(all), ...orders.map((order) => storyTrial(all, "order", inTurn(order)))];
-  await listener.play(trialOf("unknown-type", inTurn([STRANGER]), { words: STRANGER }));
+  await listener.play(trialOf("unknown-type", inTurn([STRANGER]), { phrases: [STRANGER] }));
   for (const plan of plans) await listener.play(plan);
   if (echoes.length > 0) await listener.playEarly(opening, echoes);
   // If no write shows, only the queries can tell, and all messages stay.

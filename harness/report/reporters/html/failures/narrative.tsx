@@ -1,6 +1,7 @@
 /** Describes what the clients sent, what they got, and what the ground truth shows. It never says why. */
 
 import type { ComponentChildren } from "preact";
+import { olderAmounts } from "../../../../model/run/older-files.ts";
 import { changedFields } from "../../../failures/request-difference.ts";
 import type { InvariantId, Story, StoryRequest } from "../../../failures/story.ts";
 import type { ReportedViolation } from "../../../report.ts";
@@ -105,11 +106,9 @@ function lost({ kind }: ReportedViolation, story: Story): string {
   return `The service stored ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
 }
 
-/** Both texts are the name of the total, a colon, and its value. */
-function wrongTotal({ expected, actual }: ReportedViolation): string | null {
-  const at = expected.lastIndexOf(": ");
-  if (at < 0) return null;
-  return `At the end, ${expected.slice(0, at)} is ${actual.slice(at + 2)} instead of ${expected.slice(at + 2)}`;
+function wrongTotal(violation: ReportedViolation): string | null {
+  const { what, found, due } = violation.measure?.due === undefined ? olderAmounts(violation) : violation.measure;
+  return what === undefined ? null : `At the end, ${what} is ${found} instead of ${due}`;
 }
 
 function called(_: ReportedViolation, { calls, charges, route }: Story): string | null {

@@ -1,0 +1,39 @@
+/** What a watch of the stores has missed, as far as a verdict depends on it. `omitted` has the same in sentences. */
+
+import { olderWatchGaps } from "./older-files.ts";
+import { isListed, listItem, type UnreadWrite, type WatchGaps } from "./writes.ts";
+
+/** A reading of the tables, or a group. */
+interface Watch {
+  readonly omitted: readonly string[];
+  readonly gaps?: WatchGaps;
+}
+
+export function gapsIn(watches: readonly Watch[]): Required<WatchGaps> {
+  const all = watches.map(({ gaps, omitted }) => gaps ?? olderWatchGaps(omitted));
+  return {
+    stores: [...new Set(all.flatMap(({ stores = [] }) => stores))],
+    unread: all.flatMap(({ unread = [] }) => unread),
+    missesWrites: all.some((one) => one.missesWrites),
+    isStreamLost: all.some((one) => one.isStreamLost),
+  };
+}
+
+export function unreadWriteText({ table, command }: UnreadWrite): string {
+  return `what ${command} wrote to ${table} could not be read. If it is no effect, or if \`effects\` reads it, add ${listItem(table)} to tables.ignore`;
+}
+
+/** Such a write prevents a pass, unless its table is ignored. */
+export function unreadWriteReasons({ unread = [] }: WatchGaps, ignored: readonly string[]): readonly string[] {
+  return [...new Set(unread.filter((one) => !isListed(ignored, one)).map(unreadWriteText))];
+}
+
+export function unwatchedStoreText(store: string): string {
+  return `writes to ${store} are not watched`;
+}
+
+/** Why a run may have seen no effect. Null: it knows no store that it does not watch. */
+export function unwatchedStoreReason({ stores = [] }: WatchGaps): string | null {
+  if (stores.length === 0) return null;
+  return `${stores.map(unwatchedStoreText).join(", and ")}: read the effects there with \`effects: { command: … }\``;
+}
