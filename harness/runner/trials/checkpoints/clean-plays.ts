@@ -44,6 +44,7 @@ export class CleanPlays implements PlaySetting {
   readonly requests = new Map<string, FixedRequest>();
   /** By story. */
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
+  readonly varyingFields = new Set<string>();
   tools: TrialTools;
   replicas = 1;
   quietMs = QUIET_MS;

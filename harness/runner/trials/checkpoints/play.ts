@@ -6,7 +6,7 @@ import type { HttpRequest, Outcome, Responded } from "../../../model/target/oper
 import type { Member } from "../related/group.ts";
 import { Trial, type TrialTools } from "../related/trial.ts";
 import type { Checkpoint } from "./checkpoint.ts";
-import { readResponse } from "./readings.ts";
+import { readResponse, varyingFieldsOf } from "./readings.ts";
 import type { RestorableTarget } from "./restorable-target.ts";
 
 /** A client gives up after this time, plus so many times as long as the recorded request took. */
@@ -38,6 +38,8 @@ export interface PlaySetting {
   readonly replicas: number;
   /** The longest pause in the work after a response. */
   readonly quietMs: number;
+  /** The fields of responses that have varied without a fault. Each play adds to them. */
+  readonly varyingFields: Set<string>;
   requestOf(member: string): FixedRequest;
 }
 
@@ -101,9 +103,7 @@ export class Play {
     const from = performance.now();
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     this.setting.tools.stage.signal.throwIfAborted();
-    const read = names.flatMap((name, at) =>
-      outcomes[at] ? readResponse(this.setting.requestOf(name), outcomes[at], isFaulted) : [],
-    );
+    const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted) : []));
     this.isHanging = performance.now() - from >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
     this.outcomes.push(...outcomes);
     this.end.responses = [...this.end.responses, ...read];
@@ -121,5 +121,13 @@ export class Play {
   record(): RestoredTrial {
     const record = this.trial.record({});
     return { ...record, sent: [...record.sent], end: { ...this.end } };
+  }
+
+  #read(member: string, outcome: Outcome, isFaulted: boolean): ReadResponse {
+    const { varyingFields } = this.setting;
+    const recorded = this.setting.requestOf(member);
+    if (!isFaulted && outcome.kind === "responded")
+      for (const field of varyingFieldsOf(outcome, recorded.response)) varyingFields.add(field);
+    return readResponse({ ...recorded, varyingFields }, outcome, isFaulted);
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readResponse } from "./readings.ts";
+import { readResponse, varyingFieldsOf } from "./readings.ts";
 
 const got = (status: number, text = "", headers = {}) =>
   ({ kind: "responded", status, headers, body: { text, bytes: 0 } }) as const;
@@ -41,4 +41,13 @@ test.each([
   expect(readResponse({ name: "A", response: got(200, RESULT), ...promise }, got(200, text), true).reading).toBe(
     reading,
   );
+});
+
+test("after a fault, a field that also varies between successes is no sign of an error", () => {
+  const success = (at: number) => got(200, JSON.stringify({ code: 0, at, data: { id: 7, total: 5 } }));
+  const error = got(200, '{"code":17,"at":3}');
+  const varyingFields = new Set([success(2), error].flatMap((one) => varyingFieldsOf(one, success(1))));
+  const recorded = { name: "A", response: success(1), varyingFields };
+  expect(readResponse(recorded, got(200, '{"code":0,"at":3,"data":null}'), true).reading).toBe("success");
+  expect(readResponse(recorded, error, true).reading).toBe("unknown");
 });

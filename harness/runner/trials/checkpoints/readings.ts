@@ -19,6 +19,8 @@ interface Recorded {
   readonly response: Responded;
   readonly onceBy?: OnceBy | undefined;
   readonly key?: string | undefined;
+  /** The fields that differ between two successes, such as a time. */
+  readonly varyingFields?: ReadonlySet<string>;
 }
 
 /** `isFaulted`: a fault has hit this try. */
@@ -39,22 +41,31 @@ export function readingOf(response: Responded, recorded: Responded): Reading {
   return status >= 400 || isUnusual(saysNo) || !isSamePage(response, recorded) ? "refusal" : "success";
 }
 
-function readingUnderFault(response: Responded, { response: usual, onceBy, key }: Recorded): Reading {
+function readingUnderFault(response: Responded, recorded: Recorded): Reading {
+  const { response: usual, onceBy, key } = recorded;
   // The sender of a webhook reads only the status, so it does not come again after an error inside a 200.
   if (onceBy === "event" && key !== undefined && response.status < 300) return "success";
   const found = readingOf(response, usual);
-  const isDoubtful = mayHideError(response, usual) || (onceBy === undefined && lacksResult(response, usual));
+  const isDoubtful = mayHideError(response, usual) || (onceBy === undefined && lacksResult(response, recorded));
   return found === "success" && isDoubtful ? "unknown" : found;
 }
 
-/** An outer field has another value, and most of the result is missing. That is an error in any language. */
-function lacksResult(response: Responded, recorded: Responded): boolean {
+/** An outer field that never varies has another value, and most of the result is missing. That is an error. */
+function lacksResult(response: Responded, { response: recorded, varyingFields }: Recorded): boolean {
   const [found, usual] = [bodyFields(response.body.text, ""), [...bodyFields(recorded.body.text, "")]];
   const kept = usual.filter(([name]) => found.has(name));
+  const steady = kept.filter(([name]) => /^\/\w+$/.test(name) && !varyingFields?.has(name));
   return (
     2 * kept.length <= usual.length &&
-    kept.some(([name, value]) => /^\/\w+$/.test(name) && found.get(name) !== value && found.get(name) !== "null")
+    steady.some(([name, value]) => found.get(name) !== value && found.get(name) !== "null")
   );
+}
+
+/** Empty unless the response has the whole result, so that the code of an error never counts as varying. */
+export function varyingFieldsOf(response: Responded, recorded: Responded): readonly string[] {
+  const [found, usual] = [bodyFields(response.body.text, ""), [...bodyFields(recorded.body.text, "")]];
+  if (!usual.every(([name]) => found.has(name))) return [];
+  return usual.flatMap(([name, value]) => (found.get(name) === value ? [] : name));
 }
 
 /** One part may be the name of a new object, which the recorded page then has too. */
