@@ -13,7 +13,6 @@ interface Judged {
 /** Takes out broken promises about a key with a documented harm. Another harm of that key stays. */
 export function withoutConsequences<Finding extends Judged>(findings: readonly Finding[]): readonly Finding[] {
   const keys = new Set(findings.flatMap(({ limited }) => limited.map(({ violation }) => violation.key)));
-  if (keys.size === 0) return findings;
   return findings.map((finding) => {
     const { verdict } = finding;
     if (verdict.result !== "fail") return finding;

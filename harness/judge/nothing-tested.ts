@@ -33,7 +33,7 @@ export function nothingTestedReasons(history: History): readonly Reason[] {
   const { attempts, scenario, contract } = history;
   if (cameTooLate(history))
     return [{ text: "the slow request ended before the fault could reach it", remedy: "run-again" }];
-  if (attempts.length === 0 || isUnderLoad(scenario) || impossibility(history) !== null) return [];
+  if (isUnderLoad(scenario) || impossibility(history) !== null) return [];
   // A server error can be the subject: one that was asked for, promised, or stored.
   const isSubject = (one: Recorded): boolean =>
     one.attempt.condition === "fails" ||

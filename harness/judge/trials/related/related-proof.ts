@@ -90,7 +90,7 @@ function isNamedAsEffect(evidence: GroupEvidence, measure: Measure, { needs, col
   if (measure.isCounted) return true;
   if (needs === "answer" || (evidence.mayBeLog(measure) && !(isQuantity && evidence.sameFacts))) return false;
   if (isQuantity) return columns.length < 2;
-  if (needs === "quantity-name" || (evidence.sameFacts && ORIGIN.test(nameOf(measure)))) return false;
+  if (needs === "quantity-name") return false;
   const mayBeLog = table === "maybe-log" && measure.kind === "count" && evidence.hasOtherEffect(measure);
   return !mayBeLog && columns.every((one) => ORIGIN.test(nameOf(one)));
 }

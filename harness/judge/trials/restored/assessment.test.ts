@@ -212,3 +212,73 @@ test("only a second play reaches the ledger, and one that waits for a slow poll 
   expect([lost({}), lost({ isSecondPlay: true }), slow].map((one) => routeTallies(one).length)).toEqual([0, 1, 0]);
   expect(routeObstacles(slow).join()).toContain("was not tested, because the sweep runs too seldom");
 });
+
+describe("the exceptions that a verdict needs", () => {
+  const withRules = (route: RestoredGroup, rules: object) => ({ ...route, rules: { ...route.rules, ...rules } });
+
+  test("`tables.sometimes` allows a missing row, and no second one", () => {
+    const route = withRules(group({ A201: [order(), item()] }, KEYED), { sometimes: ["items"] });
+    expect(levelOf(route, played("A201 A201", [order()]))).toBe("note");
+    expect(levelOf(route, played("A201 A201", [order(), item(), item()]))).toBe("failure");
+  });
+
+  test("`tables.count` includes a count of tries only if it names the column", () => {
+    const route = group({ A201: [order(), set("attempts", "0", "1")] }, KEYED);
+    const twice = played("A201 A201", [order(), set("attempts", "0", "2")]);
+    expect(levelOf(withRules(route, { count: ["wallets"] }), twice)).toBe("note");
+    expect(levelOf(withRules(route, { count: ["wallets.attempts"] }), twice)).toBe("failure");
+  });
+
+  test("a hold that expires is an effect if its request writes nothing else", () => {
+    const hold = (): StateChange => ({ ...row("redis:seat:*"), expires: true });
+    expect(levelOf(group({ A201: [hold()] }, REFUSES), played("A201 A409", [hold(), hold()]))).toBe("failure");
+  });
+
+  test.each([[[-30, 30]], [[0.1, 0.2, -0.3]]])(
+    "a double entry of %j that is booked twice is no reversal",
+    (amounts) => {
+      const entry = () => amounts.map((amount) => row("entries", { amount: String(amount) }));
+      const twice = played("A500 A201", [...entry(), ...entry()], FAULT);
+      expect(levelOf(group({ A201: entry() }, KEYED), twice)).toBe("failure");
+    },
+  );
+
+  test("a cancelled row is an effect of the route that cancels", () => {
+    const refund = () => row("refunds", { status: "cancelled", amount: "30" });
+    expect(levelOf(group({ A201: [refund()] }, KEYED), played("A201 A201", [refund(), refund()]))).toBe("failure");
+  });
+
+  test("a stored failure may be final for a client, but not for an event or as a conflict", () => {
+    const failed = [row("payments", { status: "failed" })];
+    const clean = { A201: [row("payments", { status: "paid" }), debit(70)] };
+    const ofEvent = { ...KEYED, onceBy: { A: "event" } } as const;
+    expect(levelOf(group(clean, KEYED), played("A402 A402", failed, FAULT))).toBe("note");
+    expect(levelOf(group(clean, KEYED), played("A500 A409", failed, FAULT))).toBe("failure");
+    expect(levelOf(group(clean, ofEvent), played("A402 A402", failed, FAULT))).toBe("failure");
+  });
+
+  test("without a key, a retry may be refused if nothing was done, but it must not fail for ever", () => {
+    const route = group({ A201: [order()] });
+    expect(levelOf(route, played("A500 A400", [], FAULT))).toBe("note");
+    expect(levelOf(route, played("A500 A500", [], FAULT))).toBe("failure");
+  });
+
+  test("only a fault excuses a second call without a key", () => {
+    const route = group({ A201: [order(), mail()] }, { ...KEYED, faultMay: { [mail().place]: "repeat" } });
+    expect(levelOf(route, played("A201 A201", [order(), mail(), mail()]))).toBe("failure");
+  });
+
+  test("a handler may go on without a plain row, unless it has a key or the row is named as an effect", () => {
+    const without = (table: string, facts = {}) =>
+      levelOf(group({ A201: [order(), row(table)] }, facts), played("A201", [order()], FAULT));
+    expect([without("tags"), without("tags", KEYED), without("payments")]).toEqual(["note", "failure", "failure"]);
+  });
+
+  test("each scheduled run may log what it has done", () => {
+    const run = (done: number) => row("batches", { billed: String(done) });
+    const clean = { A200: [order(), run(3)], "A200 A200": [order(), run(3), run(0)] };
+    const split = played("A500 A200", [order(), run(2)], FAULT);
+    expect(levelOf(group(clean, { isScheduled: true }), split)).toBe("note");
+    expect(levelOf(group(clean), split)).toBe("failure");
+  });
+});

@@ -1,6 +1,8 @@
 /** The clean sequences that explain what the clients of a trial were told. One of them must explain its whole state. */
+
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import type { Reading } from "../../../model/run/restored.ts";
+import { differencesBetween, type StateDifference } from "../../../model/run/state-changes.ts";
 
 import { RUNS_MAX } from "../../../model/run/tolerances.ts";
 
@@ -51,6 +53,17 @@ export function cleanOf({ trials }: RestoredGroup, sequence: Sequence, inStory?:
   return trials.find(
     ({ kind, story, sent }) => kind === "clean" && story === inStory && JSON.stringify(sent) === wanted,
   );
+}
+
+/** What one clean request writes. */
+export function writesOfRequest(group: RestoredGroup): readonly StateDifference[] {
+  return differencesBetween(cleanOf(group, [group.name])?.end.changes ?? [], [], group.restored.varying);
+}
+
+/** What a second clean request adds to the first. Empty if the two were not played. */
+export function writesOfRepeat(group: RestoredGroup): readonly StateDifference[] {
+  const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
+  return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.restored.varying) : [];
 }
 
 function membersOf({ end }: RestoredTrial): Sequence {

@@ -4,16 +4,11 @@ import { grouped } from "../../../core/grouped.ts";
 import { sourceText } from "../../../core/source-line.ts";
 import type { Question, WatchedTables } from "../../../model/run/footprint.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
-import {
-  differenceInWords,
-  differencesBetween,
-  type StateDifference,
-  siteOfDifference,
-} from "../../../model/run/state-changes.ts";
+import { differenceInWords, type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isRecordTable } from "../../footprints/usual-names.ts";
 import { reviewTrial } from "./assessment.ts";
 import { isCountOfRequests, isOtherAmount, isTally } from "./cell-senses.ts";
-import { cleanOf } from "./right-ends.ts";
+import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { assessmentsOf, isWrong, routeLineOf } from "./route-tallies.ts";
 import { isListedIn, isRecordBesideEffect } from "./weight.ts";
 
@@ -32,7 +27,7 @@ export function routeObstacles(group: RestoredGroup): readonly string[] {
 }
 
 export function routeFootprints(group: RestoredGroup): WatchedTables["footprints"] {
-  const all = differencesBetween(cleanOf(group, [group.name])?.end.changes ?? [], [], group.restored.varying);
+  const all = writesOfRequest(group);
   return all.map((one) => ({
     operation: group.name,
     name: siteOfDifference(one),
@@ -44,12 +39,10 @@ export function routeFootprints(group: RestoredGroup): WatchedTables["footprints
 /** No experiment knows whether a second request is meant to move money again. */
 export function questionedRepeat(group: RestoredGroup): StateDifference | undefined {
   const { name, restored, rules } = group;
-  const [once, twice] = [cleanOf(group, [name]), cleanOf(group, [name, name])];
-  if (!once || !twice || restored.repeat?.effect !== "runs-again" || name in restored.onceBy || restored.answer)
-    return undefined;
+  if (restored.repeat?.effect !== "runs-again" || name in restored.onceBy || restored.answer) return undefined;
   if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
     return undefined;
-  return differencesBetween(twice.end.changes, once.end.changes, restored.varying)
+  return writesOfRepeat(group)
     .filter((one) => !isListedIn(rules.ignore, one) && !isRecordBesideEffect(group, one))
     .find(
       (one) =>
@@ -61,10 +54,9 @@ export function questionedRepeat(group: RestoredGroup): StateDifference | undefi
 
 /** The tables in which a repeat adds a row, although it counts as changing nothing. */
 export function recordsOfRepeat(group: RestoredGroup): readonly string[] {
-  const { name, restored, rules } = group;
-  const [once, twice] = [cleanOf(group, [name]), cleanOf(group, [name, name])];
-  if (!once || !twice || restored.repeat?.effect !== "changes-nothing") return [];
-  const added = differencesBetween(twice.end.changes, once.end.changes, restored.varying)
+  const { restored, rules } = group;
+  if (restored.repeat?.effect !== "changes-nothing") return [];
+  const added = writesOfRepeat(group)
     .filter((one) => one.side === "extra" && one.change.kind === "insert" && !isListedIn(rules.ignore, one))
     .map(({ change }) => change.place);
   return [...new Set(added)].filter((place) => !restored.ofEachRequest?.includes(place));

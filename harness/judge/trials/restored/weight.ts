@@ -2,7 +2,9 @@
  * Says how much one difference from a clean sequence weighs. It is a failure, unless a rule here says why a maintainer
  * would leave it. None is dropped: the others are questions or notes in the result.
  */
+
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
 import {
   differencesBetween,
   isNumeric,
@@ -13,7 +15,7 @@ import { SUM_TOLERANCE } from "../../../model/run/tolerances.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import { isRecordTable, senseOfColumn, senseOfTable } from "../../footprints/usual-names.ts";
 import { amountsIn, isBookkeeping, isCountOfRequests, isOtherAmount, isState, recordsFailure } from "./cell-senses.ts";
-import { cleanOf, playsFor } from "./right-ends.ts";
+import { cleanOf, playsFor, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 
 export interface Weight {
   readonly level: "note" | "question" | "failure";
@@ -83,7 +85,7 @@ export function isRecordBesideEffect(group: RestoredGroup, difference: StateDiff
 /** A request that writes nothing else exists to change that number, whatever its name is. */
 export function isBookkeepingBesideEffect(group: RestoredGroup, { change, column = "" }: StateDifference): boolean {
   if (!isBookkeeping(column)) return false;
-  const writes = differencesBetween(cleanOf(group, [group.name])?.end.changes ?? [], [], group.restored.varying);
+  const writes = writesOfRequest(group);
   const isOwnNumber = isNumeric(change.cells[column]) && writes.some((one) => one.column === column);
   return (
     !isOwnNumber || writes.some((one) => !isBookkeeping(one.column ?? "") && senseOfTable(one.change.place) !== "keys")
@@ -142,11 +144,9 @@ function record(difference: StateDifference, { group, trial, clean }: Comparison
 
 /** A repeat adds a row there, although it leaves out other writes of the first request. */
 export function isOfEachTry(group: RestoredGroup, place: string): boolean {
-  const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
-  if (once === undefined || twice === undefined) return false;
-  const again = differencesBetween(twice.end.changes, once.end.changes, group.restored.varying);
-  const places = new Set(again.map(({ change }) => change.place));
-  return places.has(place) && once.end.changes.some((one) => !places.has(one.place));
+  const { changes = [] } = cleanOf(group, [group.name])?.end ?? {};
+  const places = new Set(writesOfRepeat(group).map(({ change }) => change.place));
+  return places.has(place) && changes.some((one) => !places.has(one.place));
 }
 
 /** Nothing is missing, each balance is right, and the further rows of a table add up to zero. */
@@ -156,17 +156,10 @@ function reversed({ change }: StateDifference, comparison: Comparison): Weight |
   const effects = differences.filter((one) => record(one, comparison) === null);
   if (effects.some(({ side }) => side !== "extra")) return null;
   const rows = effects.map((one) => one.change);
-  const sumOf = (place: string, column: string): number =>
-    rows.reduce((sum, row) => sum + (row.place === place ? Number(row.cells[column]) : 0), 0);
   // The two sides of a double entry add up to zero as well, but those of a clean request do so too.
-  const isUsual = (place: string, column: string): boolean =>
-    comparison.clean.end.changes.reduce(
-      (sum, row) => sum + (row.place === place ? Number(row.cells[column]) : 0),
-      0,
-    ) === 0;
   const cancelsOut = rows.some((row) =>
     amountsIn(row, group.restored.varying).some(
-      (one) => Math.abs(sumOf(row.place, one)) < SUM_TOLERANCE && !isUsual(row.place, one),
+      (column) => addUpToZero(rows, row.place, column) && !addUpToZero(comparison.clean.end.changes, row.place, column),
     ),
   );
   if (!cancelsOut) return null;
@@ -176,6 +169,11 @@ function reversed({ change }: StateDifference, comparison: Comparison): Weight |
   return (group.restored.repeat?.effect === "runs-again" ? note : question)(
     "its booking was reversed, but the call was made",
   );
+}
+
+function addUpToZero(changes: readonly StateChange[], place: string, column: string): boolean {
+  const rows = changes.filter((row) => row.place === place);
+  return Math.abs(rows.reduce((sum, { cells }) => sum + Number(cells[column]), 0)) < SUM_TOLERANCE;
 }
 
 /** A call without a key cannot commit with a write. After a fault it comes at least once, or at most once. */
