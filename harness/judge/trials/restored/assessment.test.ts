@@ -271,7 +271,7 @@ describe("the exceptions that a verdict needs", () => {
   test("a handler may go on without a plain row, unless it has a key or the row is named as an effect", () => {
     const without = (table: string, facts = {}) =>
       levelOf(group({ A201: [order(), row(table)] }, facts), played("A201", [order()], FAULT));
-    expect([without("tags"), without("tags", KEYED), without("payments")]).toEqual(["note", "failure", "failure"]);
+    expect([without("tags"), without("tags", KEYED), without("outbox")]).toEqual(["note", "failure", "failure"]);
   });
 
   test("each scheduled run may log what it has done", () => {
