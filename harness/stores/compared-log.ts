@@ -1,5 +1,6 @@
 /** The changes of a database that has no log: the differences between one reading of all its rows and the next. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { SerialQueue } from "../environment/serial-queue.ts";
 import {
   type ChangeLog,
   type Commit,
@@ -38,7 +39,7 @@ export class ComparedLog implements ChangeLog {
   #position = 0n;
   /** When the last reading began. */
   #readMs = Date.now();
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   private constructor(source: RowSource) {
     this.#source = source;
@@ -72,9 +73,7 @@ export class ComparedLog implements ChangeLog {
   }
 
   async position(): Promise<bigint> {
-    const compared = this.#turn.then(() => this.#compare());
-    this.#turn = compared.catch(() => undefined);
-    return compared;
+    return this.#queue.run(() => this.#compare());
   }
 
   async *read(): AsyncIterable<readonly Commit[]> {
@@ -112,7 +111,7 @@ export class ComparedLog implements ChangeLog {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#ended.abort();
-    await this.#turn;
+    await this.#queue.settled();
     await this.#source[Symbol.asyncDispose]();
   }
 }

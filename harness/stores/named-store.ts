@@ -1,5 +1,6 @@
 /** Makes a store one of several: its names are unique among them, its errors name it, and its calls take turns. */
 import { messageOf } from "../core/fail.ts";
+import { SerialQueue } from "../environment/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 
 /** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its prefix before it. */
@@ -17,14 +18,11 @@ export function namedStore(
     return `${prefix}.${own}`;
   };
   const own = (unique: string): string => ownNames.get(unique) ?? unique;
-  let turn: Promise<unknown> = Promise.resolve();
-  const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> => {
-    const done = turn.then(work, work).catch((cause: unknown) => {
+  const queue = new SerialQueue();
+  const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> =>
+    queue.run(work).catch((cause: unknown) => {
       throw new Error(`could not ${verb} ${name} (${messageOf(cause)})`, { cause });
     });
-    turn = done;
-    return done;
-  };
   return {
     read: async () => renamed(await inTurn("read", () => store.read()), shown),
     write: (state) => inTurn("restore", () => store.write(renamed(state, own))),

@@ -1,5 +1,6 @@
 /** Hands what calls have caused to the runner. Events that no listener takes are never sent. */
 import type { HttpRequest } from "../../model/target/operation.ts";
+import { SerialQueue } from "../serial-queue.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 export interface News {
@@ -55,7 +56,7 @@ export class NewsFeed {
   /** It gets the news while no `during` does. */
   otherwise: Listener | null = null;
   #listener: Listener | null = null;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   async publish(news: News, call: SeenCall): Promise<void> {
     const count = news.events.length + news.payments.length + news.sequels.length;
@@ -64,13 +65,11 @@ export class NewsFeed {
 
   /** Listens while `work` runs. Listeners take turns, so that each gets only the news of its own work. */
   during<Value>(listener: Listener, work: () => Promise<Value>): Promise<Value> {
-    const done = this.#turn.then(() => {
+    return this.#queue.run(() => {
       this.#listener = listener;
       return work().finally(() => {
         this.#listener = null;
       });
     });
-    this.#turn = done.catch(() => undefined);
-    return done;
   }
 }

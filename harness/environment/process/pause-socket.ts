@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { basename, dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { SerialQueue } from "../serial-queue.ts";
 import { isGroupStopped } from "./process-group.ts";
 import type { KeptProcess } from "./reaper.ts";
 
@@ -18,12 +19,12 @@ const STOP_MS = 1_000;
 
 /** `running`: the processes that no fault has paused. Closing the result removes the socket. */
 export async function servePauses(scratch: string, running: () => readonly KeptProcess[]): Promise<Disposable> {
-  let turn = Promise.resolve();
+  const pauses = new SerialQueue();
   const server = createServer((client) => {
     const closed = new Promise((resolve) => client.once("close", resolve));
     client.on("error", () => undefined).resume();
     // A signal fails only if the reaper has ended, and the run reports that.
-    turn = turn.then(() => pauseFor(client, closed, running)).catch(() => void client.destroy());
+    pauses.run(() => pauseFor(client, closed, running)).catch(() => void client.destroy());
   }).unref();
   const path = socketOf(scratch);
   if (Buffer.byteLength(path) <= PATH_BYTES_MAX) await once(server.listen(path), "listening");

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../core/settle-all.ts";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import type { Claim } from "../../model/run/blocked-key.ts";
 import { endsInTime } from "../../model/run/retry-policy.ts";
 import { CLAIM_MS_MAX, RESOLVE_MARGIN_MS, RETRY_MS } from "../../model/run/tolerances.ts";
@@ -16,23 +17,16 @@ const WAIT_MS_MAX = { usual: 60_000, quick: 4_000 };
 /** The last retries of many keys come together, so each client pauses for this long. */
 const PAUSE_MS = 500;
 
-type InTurn = (work: () => Promise<boolean>) => Promise<boolean>;
-
 /** Waits until all clients of the environment are done, or stops them at once. Call it before the last reading. */
 export async function endClients(stage: Stage, isAtOnce: boolean): Promise<void> {
   const givenUp = await stage.background.end(isAtOnce);
   if (isAtOnce) return;
   // Each change of a claim takes a connection, so they take turns.
-  let turn: Promise<unknown> = Promise.resolve();
-  const inTurn: InTurn = (work) => {
-    const done = turn.then(work);
-    turn = done.catch(() => undefined);
-    return done;
-  };
-  await settleAll(givenUp.map((one) => follow(stage, one, inTurn)));
+  const changes = new SerialQueue();
+  await settleAll(givenUp.map((one) => follow(stage, one, changes)));
 }
 
-async function follow(stage: Stage, givenUp: GivenUp, inTurn: InTurn): Promise<void> {
+async function follow(stage: Stage, givenUp: GivenUp, changes: SerialQueue): Promise<void> {
   const { client, attempt, retriedAt: gaveUpAt } = givenUp;
   const patienceMs = patienceOf(givenUp);
   const { now, journal, background } = stage;
@@ -63,7 +57,7 @@ async function follow(stage: Stage, givenUp: GivenUp, inTurn: InTurn): Promise<v
     rows = await rowsOf(stage, attempt);
     claim = claimIn(rows, retriedAt, stage);
   }
-  const isAged = await inTurn(async () => !signal.aborted && ageClaim(stage, attempt, rows, patienceMs));
+  const isAged = await changes.run(async () => !signal.aborted && ageClaim(stage, attempt, rows, patienceMs));
   // A job of the service may have to free the key first.
   await resolves(isAged ? RESOLVE_MARGIN_MS : 0);
   record(claim, isAged ? patienceMs : undefined);

@@ -3,6 +3,7 @@
  * runs first. Then come the other interleavings with few switches, from all pairs.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { FLOOR_SWITCHES, type InterleavingLimits } from "../../model/run/interleaving.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { EMPTY_CATALOGUE, UNKNOWN_CATALOGUE } from "../../store-proxy/catalogue.ts";
@@ -48,20 +49,10 @@ export async function schedulerPartsOf(
   const catalogues = await waits.catalogues().catch(() => null);
   const catalogueOf = (database: string) =>
     catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
-  return { catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };
-}
-
-/**
- * The scheduler does not wait for a lock query whose statement has ended meanwhile, and a connection runs one query at
- * a time.
- */
-function oneAtATime(blockersOf: CaseTools["blockersOf"]): CaseTools["blockersOf"] {
-  let last: Promise<unknown> = Promise.resolve();
-  return (pid, database) => {
-    const asked = last.then(() => blockersOf(pid, database));
-    last = asked.catch(() => undefined);
-    return asked;
-  };
+  // The scheduler does not wait for a lock query whose statement has ended meanwhile, and a connection runs one query
+  // at a time.
+  const queries = new SerialQueue();
+  return { catalogueOf, blockersOf: (pid, database) => queries.run(() => waits.blockersOf(pid, database)) };
 }
 
 /** Runs an interleaving, or prepares one. False: nothing is left that fits into the time. */

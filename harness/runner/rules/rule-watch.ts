@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { probeDirectory } from "../../environment/running-target.ts";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { type RuleReading, type RuleRow, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
 import { EFFECT_WITHIN_MS, QUIET_READINGS_MS, RULE_QUERY_MS, WORKER_BACKLOG_MS } from "../../model/run/tolerances.ts";
 import { onlyTableOf } from "../../model/target/rule-sql.ts";
@@ -43,7 +44,7 @@ export class RuleWatch {
   readonly #parts: Parts;
   readonly #limitMs: number;
   #watched: ReadonlyMap<PlacedRule, Sightings> = new Map();
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   /** Further readings during the run would each wait for the time limit. */
   #isSlow = false;
   /** The rules that the last reading could not read. What is known of their rows is out of date. */
@@ -159,7 +160,7 @@ export class RuleWatch {
       limitMs: this.#limitMs,
       signal,
     };
-    const done = this.#turn.then(async () => {
+    return this.#queue.run(async () => {
       const from = now();
       const results = await readRules([...this.#watched.keys()], reader);
       const at = now();
@@ -168,8 +169,6 @@ export class RuleWatch {
       this.#unread = failed.map(({ rule }) => rule);
       return failed[0];
     });
-    this.#turn = done.catch(() => undefined);
-    return done;
   }
 
   #shown(row: Row): RuleRow {

@@ -1,4 +1,5 @@
 /** A session that lasts for a run: it takes one piece of work at a time, and connects again after a restart. */
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { MysqlSession } from "./session.ts";
 
 const STATEMENT_MS = 60_000;
@@ -7,7 +8,7 @@ export class LastingSession implements AsyncDisposable {
   readonly #url: string;
   readonly #signal: AbortSignal;
   #session: MysqlSession | null = null;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(url: string, signal: AbortSignal) {
     this.#url = url;
@@ -16,11 +17,9 @@ export class LastingSession implements AsyncDisposable {
 
   /** The work must only read, because it may run twice. */
   use<Value>(work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
-    const done = this.#turn.then(() =>
+    return this.#queue.run(() =>
       this.#session === null ? this.#try(work) : this.#try(work).catch(() => this.#try(work)),
     );
-    this.#turn = done.catch(() => undefined);
-    return done;
   }
 
   async #try<Value>(work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
@@ -41,7 +40,7 @@ export class LastingSession implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#turn;
+    await this.#queue.settled();
     await this.#close();
   }
 }

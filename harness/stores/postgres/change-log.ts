@@ -6,6 +6,7 @@
 
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../core/fail.ts";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { type ChangeLog, type Commit, type RowChange, truncationOf } from "../../probes/tables/change-log.ts";
 import { ServerClock } from "../server-clock.ts";
 import type { ChangeLogOptions } from "../store.ts";
@@ -53,7 +54,7 @@ class SlotLog implements ChangeLog {
   /** What the log has not shown yet was written after this time. */
   #lastMs = Date.now();
   #session: Promise<PostgresSession> | null = null;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #tables: ReadonlyMap<string, StoredTable> = new Map();
   /** The forms of row that were compared with the catalogue. */
   readonly #seen = new Set<string>();
@@ -177,8 +178,7 @@ class SlotLog implements ChangeLog {
 
   async #value(expression: string): Promise<string> {
     // A session takes one query at a time.
-    const asked = this.#turn.then(() => this.#query<{ value: string }>(`select (${expression})::text as value`));
-    this.#turn = asked.catch(() => undefined);
+    const asked = this.#queue.run(() => this.#query<{ value: string }>(`select (${expression})::text as value`));
     return (await asked).rows[0]?.value ?? "";
   }
 

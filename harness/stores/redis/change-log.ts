@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { unreadWriteText } from "../../model/run/watch-gaps.ts";
 import type { UnreadWrite } from "../../model/run/writes.ts";
 import type { ChangeLog, Commit, RowRewrite, StoredRow, Values } from "../../probes/tables/change-log.ts";
@@ -60,7 +61,7 @@ class RedisLog implements ChangeLog {
   #following: Following | null = null;
   #commits: Commit[] = [];
   #reached = 0n;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(url: string, { signal, isOwnDatabase, isEndless, values = [] }: ChangeLogOptions) {
     this.#url = url;
@@ -125,7 +126,7 @@ class RedisLog implements ChangeLog {
 
   /** Asks where the log ends. It follows the server first, if it does not yet. */
   #end(): Promise<bigint> {
-    const asked = this.#turn.then(async () => {
+    return this.#queue.run(async () => {
       const { stream, connection } = this.#following ?? {};
       if (stream?.failure !== null || !connection?.isOpen) this.#leave();
       this.#following ??= await this.#follow();
@@ -135,8 +136,6 @@ class RedisLog implements ChangeLog {
       this.#marks.note(position, askedMs);
       return position;
     });
-    this.#turn = asked.catch(() => undefined);
-    return asked;
   }
 
   async #follow(): Promise<Following> {
@@ -205,7 +204,7 @@ class RedisLog implements ChangeLog {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#marks[Symbol.dispose]();
     this.#ended.abort();
-    await this.#turn;
+    await this.#queue.settled();
     this.#leave();
   }
 }

@@ -2,6 +2,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { newCopyPath } from "./file-copy.ts";
 import type { FileJob, FileOptions, FileResult, TextRow } from "./file-process.ts";
 
@@ -12,7 +13,7 @@ export class WatchedFile implements AsyncDisposable {
   readonly #exited = new AbortController();
   readonly #signal: AbortSignal;
   readonly #options: FileOptions;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(path: string, signal: AbortSignal, options: FileOptions = {}) {
     this.#options = options;
@@ -32,7 +33,7 @@ export class WatchedFile implements AsyncDisposable {
   }
 
   #run(statements: readonly string[], isWrite: boolean): Promise<readonly (readonly TextRow[])[]> {
-    const done = this.#turn.then(async () => {
+    return this.#queue.run(async () => {
       this.#child.send({ ...this.#options, path: this.#path, copy: this.#copy, statements, isWrite } satisfies FileJob);
       const signal = AbortSignal.any([this.#signal, this.#exited.signal]);
       const [result]: FileResult[] = await once(this.#child, "message", { signal }).catch(() => []);
@@ -40,8 +41,6 @@ export class WatchedFile implements AsyncDisposable {
       if (result === undefined || "error" in result) throw new Error(result?.error ?? "the SQLite driver crashed");
       return result.rows;
     });
-    this.#turn = done.catch(() => undefined);
-    return done;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
