@@ -10,6 +10,7 @@ import { type ClientAbort, ClientAborts } from "./client-aborts.ts";
 import { type Exchange, type ExchangeOptions, openExchange } from "./exchange.ts";
 import { Http2Connections } from "./http2-connections.ts";
 import { urlOf } from "./replica-url.ts";
+import { withTimeLimit } from "./time-limit.ts";
 
 /**
  * After the kernel has taken the bytes, the target still has to accept the connections and read the headers. Anything
@@ -116,10 +117,8 @@ function open(sent: BurstRequest, options: BurstOptions, connections: Http2Conne
 }
 
 async function untilAllWait(exchanges: readonly Exchange[], connections: Http2Connections): Promise<void> {
-  const limit = new AbortController();
   const waiting = Promise.all([...exchanges.map(({ atBarrier }) => atBarrier), connections.settle()]);
-  const late = sleep(BARRIER_MS, undefined, { signal: limit.signal }).catch(() => undefined);
-  await Promise.race([waiting, late]).finally(() => limit.abort());
+  await withTimeLimit(waiting, BARRIER_MS);
 }
 
 function settleMs(exchanges: number, openingMs: number): number {

@@ -10,7 +10,6 @@ import {
   constants,
   type IncomingHttpHeaders,
 } from "node:http2";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connectTimeoutOf } from "../model/run/shed-load.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { CONNECT_MS, joinPath } from "./connection.ts";
@@ -18,6 +17,7 @@ import { type Exchange, type ExchangeOptions, exchangeOf } from "./exchange.ts";
 import { lossOf, malformed } from "./lost-response.ts";
 import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
+import { withTimeLimit } from "./time-limit.ts";
 
 /** HTTP/2 forbids these headers (RFC 9113 section 8.2.2). */
 const CONNECTION_HEADERS = new Set(["connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade"]);
@@ -56,9 +56,7 @@ export class Http2Connection implements Disposable {
    * beyond that (RFC 9113 section 5.1.2).
    */
   async streamsMax(waitMs: number): Promise<number> {
-    const limit = new AbortController();
-    const late = sleep(waitMs, undefined, { signal: limit.signal }).catch(() => undefined);
-    await Promise.race([this.#greeted, late]).finally(() => limit.abort());
+    await withTimeLimit(this.#greeted, waitMs);
     return this.#session.destroyed ? Infinity : (this.#session.remoteSettings.maxConcurrentStreams ?? Infinity);
   }
 

@@ -1,5 +1,6 @@
 /** Lets the first environment of a run start its replicas before the others, so that the calibration can begin. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { deferred } from "../environment/deferred.ts";
 
 /** A slow start would leave the other cores idle for longer than the calibration takes. */
 const HEAD_START_MS = 2_000;
@@ -11,38 +12,30 @@ export interface StartTurn {
 }
 
 export class HeadStart {
-  readonly #began = moment();
-  readonly #firstReplica = moment();
-  readonly #ended = moment();
-  readonly #overdue = this.#began.reached.then(() => sleep(HEAD_START_MS, undefined, { ref: false }));
+  readonly #began = deferred();
+  readonly #firstReplica = deferred();
+  readonly #ended = deferred();
+  readonly #overdue = this.#began.promise.then(() => sleep(HEAD_START_MS, undefined, { ref: false }));
 
   /** The turn of the first environment. */
   readonly first: StartTurn = {
-    beforeReplicas: async () => this.#began.reach(),
-    onFirstReplica: this.#firstReplica.reach,
+    beforeReplicas: async () => this.#began.resolve(),
+    onFirstReplica: this.#firstReplica.resolve,
   };
 
   /** Call it when the first environment is up, or has failed. */
   readonly end = (): void => {
-    this.#firstReplica.reach();
-    this.#ended.reach();
+    this.#firstReplica.resolve();
+    this.#ended.resolve();
   };
 
   untilFirstReplica(): Promise<void> {
-    return this.#firstReplica.reached;
+    return this.#firstReplica.promise;
   }
 
   /** Replicas start one after the other, so the first environment leaves a core to the next. `index`: 0 for that one. */
   turnOf(index: number): StartTurn {
-    const { reached } = index === 0 ? this.#firstReplica : this.#ended;
-    return { beforeReplicas: () => Promise.race([reached, this.#overdue]) };
+    const { promise } = index === 0 ? this.#firstReplica : this.#ended;
+    return { beforeReplicas: () => Promise.race([promise, this.#overdue]) };
   }
-}
-
-function moment() {
-  let reach = (): void => undefined;
-  const reached = new Promise<void>((resolve) => {
-    reach = resolve;
-  });
-  return { reach, reached };
 }

@@ -1,6 +1,6 @@
 /** The Docker engine of a stack. testcontainers finds it, and every `docker` command is sent to the same engine. */
 import { basename, dirname } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { withTimeLimit } from "../../burst/time-limit.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -70,9 +70,7 @@ export async function runCommand(
   log: string,
 ): Promise<void> {
   const process = await reaper.start({ file, args, env, directory, log, secrets, stopSignal: "SIGTERM" });
-  const timer = new AbortController();
-  const late = sleep(limitMs, null, { signal: timer.signal }).catch(() => null);
-  const exit = await unlessAborted(signal, Promise.race([process.exited, late])).finally(() => timer.abort());
+  const exit = await withTimeLimit(unlessAborted(signal, process.exited), limitMs);
   if (exit?.code === 0) return;
   const how = exit === null ? `was not done within ${limitMs} ms (start.prepareMs)` : "failed";
   throw new Failure("not-ready", `start.compose: ${what} ${how}; its last lines:\n${await lastLines(log)}`);

@@ -4,6 +4,7 @@ import type { Injection as FiredFault } from "../../model/run/controls.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { Directive } from "../../model/run/injection.ts";
 import { CALL_PHASES, type CallPosition, phaseOfCall, phaseOfPoint, siteOf } from "../../model/run/outbound.ts";
+import { deferred } from "../deferred.ts";
 import type { Placed } from "../failpoints.ts";
 import { CallPlans } from "./call-plans.ts";
 import type { LateCalls } from "./late-calls.ts";
@@ -76,10 +77,7 @@ export class CallFaults {
 
   /** As `Failpoints.arm`. */
   arm(placed: Placed, injection: Strike): () => void {
-    let heal = (): void => undefined;
-    const healed = new Promise<void>((resolve) => {
-      heal = resolve;
-    });
+    const { promise: healed, resolve: heal } = deferred();
     const armed = { ...placed, strike: injection, passes: 0, healed };
     this.#armed.add(armed);
     return () => {

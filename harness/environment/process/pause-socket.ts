@@ -6,8 +6,8 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { basename, dirname } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { SerialQueue } from "../serial-queue.ts";
+import { until } from "../until.ts";
 import { isGroupStopped } from "./process-group.ts";
 import type { KeptProcess } from "./reaper.ts";
 
@@ -38,8 +38,7 @@ export function socketOf(scratch: string): string {
 async function pauseFor(client: Socket, closed: Promise<unknown>, running: () => readonly KeptProcess[]) {
   const paused = running().filter(({ exit }) => exit === null);
   await Promise.all(paused.map((one) => one.signal("SIGSTOP")));
-  const until = performance.now() + STOP_MS;
-  while (!paused.every(({ pid }) => isGroupStopped(pid)) && performance.now() < until) await sleep(1);
+  await until(() => paused.every(({ pid }) => isGroupStopped(pid)), STOP_MS, 1);
   client.write("paused");
   await closed;
   // A fault may have paused one of them meanwhile.

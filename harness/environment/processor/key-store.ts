@@ -1,5 +1,7 @@
 /** The keys that the processor has seen, each with its first request and the result of that request. */
 
+import { deferred } from "../deferred.ts";
+
 export interface KeyUse<Result> {
   /** What a later request with this key must be equal to. */
   readonly request: string;
@@ -31,10 +33,7 @@ export class KeyStore<Result> {
   }
 
   claim(key: string, request: string): Claim<Result> {
-    let settle = (): void => undefined;
-    const settled = new Promise<void>((resolve) => {
-      settle = resolve;
-    });
+    const { promise: settled, resolve: settle } = deferred();
     const usedAt = performance.now();
     const use = { request, result: null as Result | null, settled, usedAt, until: usedAt + this.#retentionMs };
     this.#uses.set(key, use);

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords, sendOnce } from "../../burst/send-once.ts";
+import { withTimeLimit } from "../../burst/time-limit.ts";
 import { Failure } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import type { Variables } from "../../model/run/controls.ts";
@@ -211,10 +212,8 @@ class StartedReplica implements Replica {
     if (this.process.exit !== null) return;
     this.isKilled = true;
     await this.process.signal("SIGTERM");
-    const timer = new AbortController();
-    const late = sleep(STOP_MS, true, { signal: timer.signal }).catch(() => false);
-    const isLate = await Promise.race([this.process.exited.then(() => false), late]).finally(() => timer.abort());
-    if (isLate) await this.kill();
+    const exit = await withTimeLimit(this.process.exited, STOP_MS);
+    if (exit === null) await this.kill();
   }
 
   async restart(env?: Variables): Promise<void> {

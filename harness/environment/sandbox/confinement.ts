@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { Worker } from "node:worker_threads";
+import { deferred } from "../deferred.ts";
 import type { Launched } from "../process/launch.ts";
 import type { Exit, StartCommand } from "../process/reaper-messages.ts";
 import type { FromThread, ToThread } from "./confined-thread.ts";
@@ -37,10 +38,7 @@ export class Confinement {
     if (command.policy !== undefined) this.#guard.add(command.policy);
     const id = this.#receivers.size;
     const outputs = [new PassThrough(), new PassThrough()];
-    let onExit: (exit: Exit) => void;
-    const exited = new Promise<Exit>((resolve) => {
-      onExit = resolve;
-    });
+    const { promise: exited, resolve: onExit } = deferred<Exit>();
     return new Promise((resolve, reject) => {
       this.#receivers.set(id, (message) => {
         if ("pid" in message) resolve({ pid: message.pid, outputs, exited });

@@ -1,6 +1,6 @@
 /** Runs a command of `start` that must end with exit code 0 before the start goes on. */
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { withTimeLimit } from "../../burst/time-limit.ts";
 import { Failure } from "../../core/fail.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { unlessAborted } from "../abort.ts";
@@ -28,9 +28,7 @@ export async function runStep(
   options.onStep(`running start.${step}`);
   const log = join(options.logs, `${step}.log`);
   const process = await reaper.start(targetCommand(options, command, options.names, log));
-  const timer = new AbortController();
-  const late = sleep(start.prepareMs, null, { signal: timer.signal }).catch(() => null);
-  const exit = await unlessAborted(signal, Promise.race([process.exited, late])).finally(() => timer.abort());
+  const exit = await withTimeLimit(unlessAborted(signal, process.exited), start.prepareMs);
   if (exit?.code === 0) return;
   const how =
     exit === null ? `was not done within ${start.prepareMs} ms (start.prepareMs)` : `ended with ${exitInWords(exit)}`;

@@ -12,6 +12,7 @@ import { type HeldSession, mentions } from "../../store-proxy/held-session.ts";
 import type { Moment, Moments, SeenStatement } from "../../store-proxy/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { deferred } from "../deferred.ts";
 import type { Injection, Placed } from "../failpoints.ts";
 import type { Habits, Sighting } from "./own-statements.ts";
 import { RefusalLimit } from "./refusal-limit.ts";
@@ -177,10 +178,7 @@ export class StatementFailpoints {
   /** As `Failpoints.arm`. */
   arm(placed: Placed, strike: Injection, detour?: Moment): () => void {
     if (this.#bare.size === 0) return () => undefined;
-    let heal = (): void => undefined;
-    const healed = new Promise<void>((resolve) => {
-      heal = resolve;
-    });
+    const { promise: healed, resolve: heal } = deferred();
     const armed: Armed = { ...placed, strike, detour, passes: new Map(), healed };
     this.#armed.add(armed);
     const stop = this.#watch.begin();

@@ -1,6 +1,6 @@
 /** Builds the pinned server with Go. Its version is then "git", because only releases set it when they link. */
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { withTimeLimit } from "../../burst/time-limit.ts";
 import { unlessAborted } from "../abort.ts";
 import { giveLowestPriority } from "../process/lowest-priority.ts";
 import { lastLines } from "../process/reaper.ts";
@@ -26,16 +26,13 @@ export async function build(directory: string, { reaper, logs, env, secrets, sig
   });
   // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
   await giveLowestPriority(go.pid);
-  const limit = new AbortController();
   try {
-    const late = sleep(BUILD_MS, null, { signal: limit.signal });
-    const exit = await unlessAborted(signal, Promise.race([go.exited, late]));
+    const exit = await withTimeLimit(unlessAborted(signal, go.exited), BUILD_MS);
     if (exit === null) throw new Error(`the build took longer than ${BUILD_MS / 1_000} s`);
     if (exit.signal !== null) throw new Error(`the build ended with ${exit.signal}`);
     if (exit.code !== 0) throw new Error(`the build failed; its last lines:\n${await lastLines(go.log)}`);
     return join(directory, "server");
   } finally {
-    limit.abort();
     await go.signal("SIGKILL");
   }
 }

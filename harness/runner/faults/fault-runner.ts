@@ -1,6 +1,7 @@
 /** Runs the steps of a plan that inject a fault, and numbers the faults of a scenario. */
 
 import { settleAll } from "../../core/settle-all.ts";
+import { deferred } from "../../environment/deferred.ts";
 import type { FaultStep, InterleavingFault } from "../../model/run/fault.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
@@ -90,10 +91,7 @@ export class FaultRunner {
 
   async run(step: Extract<Step, { do: "during" }>): Promise<void> {
     const { meanwhile = [], mayMiss = false } = step;
-    let onFired = (): void => undefined;
-    const fired = new Promise<void>((resolve) => {
-      onFired = resolve;
-    });
+    const { promise: fired, resolve: onFired } = deferred();
     const own = this.during(step, { mayMiss, onFired });
     await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.run(meanwhile))]);
   }

@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
+import { deferred } from "../../environment/deferred.ts";
 import type { Injection } from "../../environment/failpoints.ts";
 import { inject, prepare } from "../../faults/list.ts";
 import type { Cure } from "../../model/run/controls.ts";
@@ -67,10 +68,7 @@ export class PlacedFault {
   /** Only for a fault that is meant to fire at a phase. */
   #chance: FaultChance | undefined;
   #disarm: () => void = () => undefined;
-  #injections: () => void = () => undefined;
-  readonly #fired = new Promise<void>((resolve) => {
-    this.#injections = resolve;
-  });
+  readonly #fired = deferred();
 
   private constructor(options: PlacedFaultOptions) {
     this.#options = options;
@@ -121,7 +119,7 @@ export class PlacedFault {
     }).catch(() => undefined);
     const isAtStatement = isPhaseOfWork(this.#options.step.at?.phase ?? "");
     await Promise.race([
-      this.#fired,
+      this.#fired.promise,
       tooLong,
       ...(isAtStatement ? [untilPassedBy(this.#options.stage, timer.signal)] : []),
     ]);
@@ -241,7 +239,7 @@ export class PlacedFault {
     const { directive, isOver } = await this.#injected;
     this.#record("injected", { from });
     if (isOver) this.#record("healed");
-    this.#injections();
+    this.#fired.resolve();
     this.#options.onFired?.();
     return directive ?? { do: "go" };
   }

@@ -12,8 +12,8 @@
  * fires, because PostgreSQL cannot create them while a transaction holds the table.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
+import { until } from "../../environment/until.ts";
 import type { Cure, DatabaseError, Injection, OwnWrites } from "../../model/run/controls.ts";
 import { isOwnFunction } from "./own-writes.ts";
 import { PostgresSession } from "./session.ts";
@@ -151,17 +151,14 @@ export async function failOnce(url: string, moment = 1, own?: OwnWrites): Promis
 
 async function failedWrite(url: string): Promise<Injection> {
   await using session = await PostgresSession.open(url);
-  await waitForInjection(session, performance.now() + AFTER_RESPONSE_MS);
+  await until(() => isInjected(session), AFTER_RESPONSE_MS, BETWEEN_LOOKS_MS);
   const { rows } = await session.query<{ struck: boolean }>(DISARM);
   if (!rows[0]?.struck) return { hasFired: false };
   const found = await session.query<{ place: string }>(PLACE);
   return { hasFired: true, place: found.rows[0]?.place ?? "a write" };
 }
 
-async function waitForInjection(session: PostgresSession, end: number): Promise<void> {
-  while (performance.now() < end) {
-    const { rows } = await session.query("select from idemproof_faults.moments where last_value <= 0");
-    if (rows.length > 0) return;
-    await sleep(BETWEEN_LOOKS_MS);
-  }
+async function isInjected(session: PostgresSession): Promise<boolean> {
+  const { rows } = await session.query("select from idemproof_faults.moments where last_value <= 0");
+  return rows.length > 0;
 }

@@ -1,5 +1,5 @@
 /** Locks every table of the target, so that each statement of the target waits, and blocks its connection. */
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../environment/until.ts";
 import type { Injection } from "../../model/run/controls.ts";
 import { PostgresSession } from "./session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, tryAgainOn, userTables } from "./user-tables.ts";
@@ -38,11 +38,9 @@ async function lockAll(session: PostgresSession): Promise<void> {
  */
 async function freeTables(holder: PostgresSession): Promise<Injection> {
   await using session = holder;
-  const end = performance.now() + FIRST_WAITER_MS;
-  for (;;) {
+  const hasWaiters = async (): Promise<boolean> => {
     const { rows } = await session.query<{ has_waiters: boolean }>(HAS_WAITERS);
-    const hasFired = rows[0]?.has_waiters ?? false;
-    if (hasFired || performance.now() > end) return { hasFired };
-    await sleep(BETWEEN_LOOKS_MS);
-  }
+    return rows[0]?.has_waiters ?? false;
+  };
+  return { hasFired: await until(hasWaiters, FIRST_WAITER_MS, BETWEEN_LOOKS_MS) };
 }

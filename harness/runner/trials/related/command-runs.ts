@@ -1,6 +1,6 @@
 /** What a member needs if it is a command: a first run that works, and an overlap that does not depend on luck. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
+import { until } from "../../../environment/until.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { Stage } from "../../stage.ts";
@@ -34,8 +34,7 @@ export async function meetingAtCall({ running }: Stage, runBoth: () => Promise<u
   calls.gate = async ({ noun }) => {
     if (noun === null) return;
     count += 1;
-    const end = performance.now() + MEETING_MS;
-    while (count < 2 && running.commands?.processes.length === 2 && performance.now() < end) await sleep(5);
+    await until(() => count >= 2 || running.commands?.processes.length !== 2, MEETING_MS, 5);
   };
   await runBoth().finally(() => {
     calls.gate = undefined;

@@ -1,6 +1,7 @@
 /** Takes one step of a trial: a delivery, a delivery that is held while others arrive, or one with a fault. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { withTimeLimit } from "../../../burst/time-limit.ts";
 import type { ObjectStep } from "../../../model/run/trial-plan.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import { meetingAtCall } from "./command-runs.ts";
@@ -169,10 +170,8 @@ export class ObjectSteps {
 
 /** Waits for work that should take `workMs`, unless it waits for a lock of the held request. `ended` throws its error later. */
 export async function untilEndedOrBlocked(ended: Promise<void>, workMs: number): Promise<void> {
-  const timer = new AbortController();
-  const limit = sleep(Math.min(Math.max(HOLD_MS.least, workMs), HOLD_MS.most), undefined, { signal: timer.signal });
-  await Promise.race([ended, limit]).catch(() => undefined);
-  timer.abort();
+  const limitMs = Math.min(Math.max(HOLD_MS.least, workMs), HOLD_MS.most);
+  await withTimeLimit(ended, limitMs).catch(() => undefined);
 }
 
 function seriesOf(steps: readonly ObjectStep[]): string {
