@@ -10,6 +10,7 @@ import type { Micros, Outcome } from "../model/target/operation.ts";
 import type { BenchClass } from "../report/bench/bench-class.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../runner/sending/operation-names.ts";
+import { hasSuccessStatus } from "../runner/sending/sender.ts";
 import type { Stage } from "../runner/stage.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { ReplicaNumbers } from "./replica-numbers.ts";
@@ -23,7 +24,9 @@ const REMEMBERED_SHARE = 0.5;
 
 /** Multiplying by this odd number spreads counters evenly over 32 bits, like random ones, and never repeats one. */
 export const SPREAD = 0x9e3779b1;
-const SPREAD_DIGITS = 8;
+export const SPREAD_DIGITS = 8;
+/** By byte. `toString(16)` is slow for large numbers. */
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 export interface LoadPlan extends AttemptPlan {
   /** Default: the names that the operation has in a scenario. Making those takes longer than writing a request. */
@@ -146,8 +149,7 @@ export class Traffic {
     const { target, name: operation, comparedWith } = this.#measured;
     if (outcome.kind !== "responded") return false;
     const { inFlight, mismatch, replay } = target.contract;
-    const { success = [] } = target.file.operations[operation] ?? {};
-    const isSuccess = success.includes(outcome.status);
+    const isSuccess = hasSuccessStatus(target, operation, outcome);
     const isMarked =
       replay.marker !== null &&
       outcome.headers[replay.marker.header.toLowerCase()]?.toLowerCase() === replay.marker.value.toLowerCase();
@@ -174,7 +176,7 @@ export class Traffic {
 
   #numbered(prefix: string, number: number): Operation {
     const operation = `${prefix}-${number}`;
-    const digits = (Math.imul(number, SPREAD) >>> 0).toString(16).padStart(SPREAD_DIGITS, "0");
+    const digits = spreadDigits(number);
     const { reference, uuid } = this.#sharedNames;
     return {
       operation,
@@ -204,4 +206,10 @@ export class Traffic {
     this.#turn += 1;
     return replicas[this.#turn % replicas.length] ?? 0;
   }
+}
+
+/** The part of a key and of a marker that tells the operations of a load apart. */
+export function spreadDigits(counter: number): string {
+  const spread = Math.imul(counter, SPREAD);
+  return `${HEX[spread >>> 24]}${HEX[(spread >>> 16) & 255]}${HEX[(spread >>> 8) & 255]}${HEX[spread & 255]}`;
 }

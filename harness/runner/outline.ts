@@ -1,8 +1,9 @@
-import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
+import { requestsIn } from "../model/run/recipe.ts";
+import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
 import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
-import { faultsIn, planOf, sizeFor, stepsIn } from "./run-plan.ts";
+import { faultsIn, planOf, sizeFor } from "./run-plan.ts";
 
 export interface Outline {
   readonly target: string;
@@ -36,7 +37,7 @@ export function outlineOf(
     else if ("lacking" in plan) skipped.push({ id: scenario.id, reason: plan.lacking });
     else {
       finished.push(scenario.id);
-      for (const { endpoint } of attemptsIn(plan)) add(requests, endpoint);
+      for (const { endpoint } of requestsIn(plan)) add(requests, endpoint);
       for (const { fault } of faultsIn(plan)) add(faults, fault);
     }
   }
@@ -52,12 +53,4 @@ export function outlineOf(
 
 function add(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
-}
-
-function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
-  return steps.flatMap((step) => {
-    if ("attempts" in step) return step.attempts;
-    if (step.do === "interleavings") return step.cases.flatMap(({ pair }) => pair);
-    return attemptsIn(stepsIn(step));
-  });
 }

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import { loadScenarios } from "../api/scenarios.ts";
 import { contextFor, richTarget, smallTarget } from "../dev/testing/plan-contexts.ts";
+import { allSteps } from "../model/run/recipe.ts";
 import type { Plan, Step } from "../model/run/scenario.ts";
-import { faultsIn, planOf, stepsIn } from "./run-plan.ts";
+import { faultsIn, planOf } from "./run-plan.ts";
 
 const LIMIT = 4;
 
@@ -12,9 +13,7 @@ const faultKinds = (steps: readonly Step[]) => faultsIn(steps).map(({ fault, at 
 function mostAtOnce(steps: readonly Step[]): number {
   return Math.max(
     0,
-    ...steps.map((step) =>
-      "attempts" in step && step.do !== "send" ? step.attempts.length : mostAtOnce(stepsIn(step)),
-    ),
+    ...allSteps(steps).map((step) => ("attempts" in step && step.do !== "send" ? step.attempts.length : 0)),
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { FaultStep } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
+import { allSteps } from "../model/run/recipe.ts";
 import type { Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { NOT_IN_CORE } from "../plan/failpoints.ts";
 import { planIfPossible } from "../plan/need.ts";
@@ -55,11 +56,5 @@ export function hasNetworkFault(plan: Plan): boolean {
 }
 
 export function faultsIn(steps: readonly Step[]): readonly FaultStep[] {
-  return steps.flatMap((step) => [...(step.do === "during" ? [step.fault] : []), ...faultsIn(stepsIn(step))]);
-}
-
-export function stepsIn(step: Step): readonly Step[] {
-  if (step.do === "together") return step.lanes.flat();
-  if (step.do === "during") return [...step.steps, ...(step.meanwhile ?? [])];
-  return step.do === "while-fired" ? step.injections : [];
+  return allSteps(steps).flatMap((step) => (step.do === "during" ? [step.fault] : []));
 }

@@ -2,14 +2,11 @@
  * The names of the operations of a load. A marker starts with the run and the window, so that a query can select the
  * effects of one window, and the harness needs no list of the operations that it sent.
  */
-import { SPREAD } from "../../bench/traffic.ts";
+import { SPREAD_DIGITS, spreadDigits } from "../../bench/traffic.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 
 const WINDOW_DIGITS = 8;
-const NUMBER_DIGITS = 8;
-/** By byte. `toString(16)` is slow for large numbers. */
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 /** `w` is no hexadecimal digit, so the markers of the first plain requests never look like these. */
 export function runPrefix(runId: string): string {
@@ -28,11 +25,10 @@ export function windowOf(runId: string, marker: string): number {
 
 /** `key` is any key of the right form. The keys of the load differ from it in their first digits, as random ones do. */
 export function namesOf(prefix: string, key: string, number: number): OperationNames {
-  const spread = Math.imul(number, SPREAD);
-  const digits = `${HEX[spread >>> 24]}${HEX[(spread >>> 16) & 255]}${HEX[(spread >>> 8) & 255]}${HEX[spread & 255]}`;
+  const digits = spreadDigits(number);
   return {
     operation: `${LOAD_SCENARIO}/${number}`,
     reference: prefix + digits,
-    uuid: digits + key.slice(NUMBER_DIGITS),
+    uuid: digits + key.slice(SPREAD_DIGITS),
   };
 }

@@ -6,6 +6,7 @@ import { sendOnce } from "../../burst/send-once.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { isDone } from "../../runner/sending/caller-request.ts";
 import type { Follower, Step } from "../../runner/sending/follower.ts";
+import { hasSuccessStatus } from "../../runner/sending/sender.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { FollowUp, FollowUps } from "./follow-up.ts";
 import { type Channel, type FollowUpSender, SAMPLE_PAUSES_MS } from "./follow-up-sender.ts";
@@ -59,8 +60,7 @@ export class SampleFollower implements Follower {
     const early: readonly FollowUp[] = isReversed && group?.hasAnyOrder ? members.toReversed() : [];
     await this.#sender.sendAll({ ordered: early, returns: [] }, "events-first", channel);
     const response = await send();
-    if (response.kind !== "responded" || !target.file.operations[endpoint]?.success.includes(response.status))
-      return response;
+    if (response.kind !== "responded" || !hasSuccessStatus(target, endpoint, response)) return response;
     const cookies = sessions.cookiesOf(marker);
     const success = { marker, key, caller, callerHeaders, cookies, request, response, atMs: Date.now() };
     const { ordered, returns } = known ?? (await stripeFollowUps(this.#stage, success));

@@ -7,7 +7,7 @@ import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";
 import { changeableFields } from "../../model/target/payload.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
-import { isAcknowledged } from "../sending/sender.ts";
+import { hasSuccessStatus } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 import { firstCallerOf, sendPlain } from "./plain-request.ts";
 
@@ -87,7 +87,7 @@ export class Sampler {
     const plan = { ...partial, caller: firstCallerOf(this.#stage) };
     const { attempt, outcome } = await sendPlain(this.#stage, this.#builder, plan);
     await this.#quiet();
-    const isSuccess = isAcknowledged(this.#stage.target, { ...attempt, payload: { kind: "original" } }, outcome);
+    const isSuccess = hasSuccessStatus(this.#stage.target, attempt.endpoint, outcome);
     return { reference: attempt.reference, outcome, isSuccess };
   }
 

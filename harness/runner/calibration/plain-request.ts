@@ -5,6 +5,7 @@ import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { placeOf, sendAttempt } from "../sending/send-attempt.ts";
+import { hasSuccessStatus } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 
 const BETWEEN_READINGS_MS = 50;
@@ -31,8 +32,7 @@ export function firstCallerOf({ target }: Stage): string {
 }
 
 export function isSuccess({ target }: Stage, { attempt, outcome }: Sent): boolean {
-  const statuses = target.file.operations[attempt.endpoint]?.success ?? [];
-  return outcome.kind === "responded" && statuses.includes(outcome.status);
+  return hasSuccessStatus(target, attempt.endpoint, outcome);
 }
 
 /** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */

@@ -155,10 +155,11 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
   if (endpoint === undefined || operation === undefined || caller === undefined) return true;
   if (operation.setup !== undefined) return false;
   const plan: AttemptPlan = { operation: "again", reference: `${endpoint}-${caller}`, endpoint, caller };
-  const { attempt, outcome } = await sendPatiently(stage, builder, plan);
+  const sent = await sendPatiently(stage, builder, plan);
+  const { attempt, outcome } = sent;
   // A job that fails or hangs here may do so because its marker is already used.
   if ((await failureOfJob(stage, attempt, outcome).catch(messageOf)) !== null) return false;
-  if (outcome.kind !== "responded" || !operation.success.includes(outcome.status)) return false;
+  if (!isSuccess(stage, sent)) return false;
   if (file.effects === undefined) return true;
   const isTwice = ({ effects }: GroundTruthReading): boolean =>
     (effects?.filter((effect) => effect.operation === attempt.reference).length ?? 0) > 1;

@@ -183,9 +183,13 @@ export function isSuccess(target: Stage["target"], { endpoint }: Attempt, outcom
 }
 
 /** A changed payload may have another marker, by which the ground truth identifies the effect. */
-export function isAcknowledged({ file }: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
+export function isAcknowledged(target: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
+  return hasSuccessStatus(target, endpoint, outcome) && payload.kind !== "changed";
+}
+
+export function hasSuccessStatus({ file }: Stage["target"], endpoint: string, outcome: Outcome): boolean {
   const success = file.operations[endpoint]?.success ?? [];
-  return outcome.kind === "responded" && success.includes(outcome.status) && payload.kind !== "changed";
+  return outcome.kind === "responded" && success.includes(outcome.status);
 }
 
 function linkUrl({ clientLinks }: Stage["running"], replica: number): URL {
