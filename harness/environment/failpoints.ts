@@ -4,9 +4,9 @@
  * production the target has no address to ask.
  */
 import { createServer, type IncomingMessage, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import { z } from "zod";
 import type { Directive } from "../model/run/injection.ts";
+import { listenLocally, portOf } from "./network/port.ts";
 
 /** The phase at which a reconciler asks, once for each key that it takes. */
 const RECONCILING = "reconciling";
@@ -59,13 +59,12 @@ export class Failpoints implements AsyncDisposable {
     const server = createServer();
     // A process that was paused for seconds keeps its connection.
     server.keepAliveTimeout = 60_000;
-    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-    server.unref();
+    await listenLocally(server);
     return new Failpoints(server);
   }
 
   get url(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
+    return `http://127.0.0.1:${portOf(this.#server)}/`;
   }
 
   /**

@@ -27,3 +27,7 @@ export function tooManyRows(): Failure {
     `found more than ${GROUND_TRUTH_ROWS_MAX} rows or ${GROUND_TRUTH_CHARACTERS_MAX} characters, expected a query that reads the last hours only`,
   );
 }
+
+export function checkSize(rows: number, characters: number): void {
+  if (rows > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
+}

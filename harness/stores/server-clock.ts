@@ -32,12 +32,12 @@ export class ServerClock {
     this.#offsets = [...this.#offsets.slice(-1), { least, most }];
   }
 
-  /** What `Date.now()` was between these times of the server. */
-  bounds(fromServerMs: number, untilServerMs = fromServerMs): Pick<Commit, "fromMs" | "atMs"> {
+  /** What `Date.now()` was at this time of the server. */
+  bounds(serverMs: number): Pick<Commit, "fromMs" | "atMs"> {
     const offsets = this.#offsets.flatMap(({ least, most }) => [least, most]);
     return {
-      fromMs: Math.floor(fromServerMs - Math.max(...offsets)),
-      atMs: Math.floor(untilServerMs - Math.min(...offsets)),
+      fromMs: Math.floor(serverMs - Math.max(...offsets)),
+      atMs: Math.floor(serverMs - Math.min(...offsets)),
     };
   }
 }

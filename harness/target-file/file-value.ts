@@ -28,3 +28,16 @@ export function listIn(input: unknown, path: Path): readonly unknown[] {
 export function isMap(value: unknown): value is Json {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
+
+export interface PlacedText {
+  readonly path: Path;
+  readonly text: string;
+}
+
+/** Every text at or below a path. */
+export function textsIn(file: unknown, path: Path): readonly PlacedText[] {
+  const value = valueIn(file, path);
+  if (typeof value === "string") return [{ path, text: value }];
+  if (typeof value !== "object" || value === null) return [];
+  return Object.keys(value).flatMap((name) => textsIn(file, [...path, name]));
+}

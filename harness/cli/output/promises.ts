@@ -1,6 +1,7 @@
 /** The promises of a contract, field by field, as a target file would write them. */
 import { stringify } from "yaml";
 import type { Contract } from "../../model/target/contract.ts";
+import { isMap } from "../../target-file/file-value.ts";
 
 export type Promises = Omit<Contract, "id" | "title" | "source" | "asOf">;
 
@@ -40,8 +41,4 @@ function inYaml(value: unknown): string {
 /** A response that is matched only by its status is written as that status. */
 function respondAlone(value: unknown): unknown {
   return isMap(value) && Object.keys(value).join() === "status" ? value["status"] : value;
-}
-
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,8 +1,9 @@
 /** A proxy in front of the broker. It sees what is delivered to one replica, and how the replica handles it. */
 import { once } from "node:events";
-import { type AddressInfo, createConnection, createServer, type Server, type Socket } from "node:net";
+import { createConnection, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../../probes/address.ts";
 import { readOrClose } from "../../store-proxy/unreadable.ts";
+import { listenLocally, portOf } from "../network/port.ts";
 import { DeliveryWatch, type OnDelivery } from "./delivery-watch.ts";
 import { type Frame, FrameSplitter } from "./frames.ts";
 
@@ -35,8 +36,7 @@ export class Listener implements AsyncDisposable {
 
   static async open(broker: Address, onDelivery: OnDelivery, follower?: Follower): Promise<Listener> {
     const listener = new Listener(broker, onDelivery, follower);
-    listener.#server.listen(0, "127.0.0.1").unref();
-    await once(listener.#server, "listening");
+    await listenLocally(listener.#server);
     return listener;
   }
 
@@ -45,7 +45,7 @@ export class Listener implements AsyncDisposable {
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+    return portOf(this.#server);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

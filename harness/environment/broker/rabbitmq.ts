@@ -4,9 +4,8 @@ import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { TargetFile } from "../../model/target/target.ts";
-import { dockerRun } from "../containers/docker-run.ts";
+import { hasImage, startDockerRun } from "../containers/docker-run.ts";
 import { givenUrl } from "../databases/given-server.ts";
-import { outputOf } from "../machine/program.ts";
 import { checkListening, freePort } from "../network/port.ts";
 import { endInWords } from "../process/exit-in-words.ts";
 import { type KeptProcess, ownEnvironment, type Reaper } from "../process/reaper.ts";
@@ -55,7 +54,7 @@ type Run = (port: number) => Promise<KeptProcess>;
 async function starter(reaper: Reaper, logs: string, options: RabbitmqOptions): Promise<Run> {
   const program = await findProgram();
   if (program !== null) return installed(reaper, program, logs, options);
-  if ((await outputOf("docker", ["image", "inspect", IMAGE])) !== null) return container(reaper, logs, options);
+  if (await hasImage(IMAGE)) return container(reaper, logs, options);
   throw new Failure(
     "unavailable",
     `the service needs RabbitMQ, and none was found: give its URL in ${VARIABLE}, put rabbitmq-server on PATH (Debian: apt-get install rabbitmq-server), or pull the image ${IMAGE} for a running Docker engine`,
@@ -127,8 +126,6 @@ function container(reaper: Reaper, logs: string, { secrets, virtualHosts }: Rabb
   ].join(" && ");
   return async (port) => {
     const args = ["--publish", `127.0.0.1:${port}:5672`, "--env", "DEFINITIONS", IMAGE, "sh", "-c", prepared];
-    const command = await dockerRun(reaper, { server: "rabbitmq", env, logs }, args);
-    const log = join(logs, "rabbitmq.log");
-    return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
+    return startDockerRun(reaper, { server: "rabbitmq", env, logs, secrets }, args);
   };
 }

@@ -1,7 +1,8 @@
 /** A `docker run` command. The reaper removes its container at the end of the run. */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { Reaper } from "../process/reaper.ts";
+import { outputOf } from "../machine/program.ts";
+import type { KeptProcess, Reaper } from "../process/reaper.ts";
 
 export interface DockerRunOptions {
   /** The name of the server, as a part of the container's name. */
@@ -23,4 +24,20 @@ export async function dockerRun(
   const otherwise = `a container; run: docker ${remove.join(" ")}`;
   await reaper.runAtEnd({ file: "docker", args: remove, env, log: join(logs, "left-behind.log"), otherwise });
   return { file: "docker", args: ["run", "--rm", "--name", name, ...args] };
+}
+
+export async function hasImage(image: string): Promise<boolean> {
+  return (await outputOf("docker", ["image", "inspect", image])) !== null;
+}
+
+/** Runs that command. Its output goes to the log with the name of the server. */
+export async function startDockerRun(
+  reaper: Reaper,
+  options: DockerRunOptions & { readonly secrets: readonly string[] },
+  args: readonly string[],
+): Promise<KeptProcess> {
+  const { server, env, logs, secrets } = options;
+  const command = await dockerRun(reaper, options, args);
+  const log = join(logs, `${server}.log`);
+  return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
 }

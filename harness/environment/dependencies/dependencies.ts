@@ -1,11 +1,11 @@
 /** Starts the mocks of one environment. Each replica gets addresses of its own, so each call shows its replica. */
 
-import { once } from "node:events";
-import type { AddressInfo, Server, Socket } from "node:net";
+import type { Server, Socket } from "node:net";
 import type { DependencyFacts } from "../../model/run/outbound.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { usesTls } from "../../model/target/target-dependencies.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { listenLocally, portOf } from "../network/port.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { type Api, processorServer } from "../processor/processor-server.ts";
 import type { ServerOptions } from "../server-options.ts";
@@ -154,8 +154,7 @@ export class Dependencies implements Disposable {
     server.on("connection", (socket: Socket) => {
       this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
     });
-    // A start that fails later must not keep the process alive.
-    await once(server.listen(0, HOST).unref(), "listening");
-    return `${scheme}://${HOST}:${(server.address() as AddressInfo).port}`;
+    await listenLocally(server);
+    return `${scheme}://${HOST}:${portOf(server)}`;
   }
 }

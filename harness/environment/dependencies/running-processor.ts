@@ -1,11 +1,9 @@
 /** Starts the mock behind `${processor}`, and reads its account. */
-import { once } from "node:events";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { messageOf } from "../../core/fail.ts";
 import type { Account } from "../../model/run/account.ts";
-import { checkListening } from "../network/port.ts";
+import { checkListening, listenLocally, portOf } from "../network/port.ts";
 import { endInWords } from "../process/exit-in-words.ts";
 import { ownEnvironment, type Reaper } from "../process/reaper.ts";
 import { processorServer } from "../processor/processor-server.ts";
@@ -37,9 +35,8 @@ export async function openProcessor(honoursKeys: boolean, faults: CallFaults): P
   const tap = new CallTap();
   const standIn = processorStandIn(honoursKeys, faults);
   const server = processorServer(processorApi(standIn, tap));
-  // A start that fails later must not keep the process alive.
-  await once(server.listen(0, HOST).unref(), "listening");
-  const url = `http://${HOST}:${(server.address() as AddressInfo).port}`;
+  await listenLocally(server);
+  const url = `http://${HOST}:${portOf(server)}`;
   const close = (): void => server.close().closeAllConnections();
   return { url, tap, standIn, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }

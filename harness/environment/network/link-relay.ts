@@ -6,9 +6,10 @@
  * While Toxiproxy is not there yet, another relay stands in for the link, and later leads its connections through it.
  */
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../../probes/address.ts";
 import { unlessAborted } from "../abort.ts";
+import { listenLocally, portOf } from "./port.ts";
 import { isOpen, join, type SocketPair } from "./socket-pair.ts";
 
 /** A connection passes Toxiproxy in a millisecond. */
@@ -30,14 +31,12 @@ export class LinkRelay implements AsyncDisposable {
 
   static async open(to: Address): Promise<LinkRelay> {
     const relay = new LinkRelay(to);
-    // An open relay does not keep the process alive.
-    relay.#server.listen(0, "127.0.0.1").unref();
-    await once(relay.#server, "listening");
+    await listenLocally(relay.#server);
     return relay;
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+    return portOf(this.#server);
   }
 
   /** All connections since the relay was opened. */

@@ -1,6 +1,7 @@
 /** Ports on loopback. */
 import { randomInt } from "node:crypto";
-import { createConnection, createServer } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, createConnection, createServer, type Server } from "node:net";
 import type { Address } from "../../probes/address.ts";
 
 /**
@@ -30,6 +31,15 @@ function isFree(port: number): Promise<boolean> {
     server.once("error", () => resolve(false));
     server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
   });
+}
+
+/** For a server of this process, which it does not keep alive. The system chooses the port. */
+export async function listenLocally(server: Server): Promise<void> {
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+}
+
+export function portOf(server: Server): number {
+  return (server.address() as AddressInfo).port;
 }
 
 /** Whether the last lines of a server say that its port was taken. */

@@ -14,8 +14,8 @@ export function withLines(trace: Trace, replay: readonly Sent[], isBurst: boolea
     for (const step of isBurst || same.some(isPoll) || sent.length >= same.length ? same : [])
       if (!sources.has(step)) sources.set(step, sharedSource(sent));
   }
-  const withSource = (step: TracedStep, source = sources.get(step)) => (source?.length ? { ...step, source } : step);
-  return { ...trace, steps: trace.steps.map((step) => withSource(step)) };
+  const withSource = (step: TracedStep, source: Source = []) => (source.length > 0 ? { ...step, source } : step);
+  return { ...trace, steps: trace.steps.map((step) => withSource(step, sources.get(step))) };
 }
 
 /** The replay has sent each step as often as the trace has it. */

@@ -6,6 +6,7 @@ import { ComparedLog, type TableRows } from "../compared-log.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import { BinaryLog } from "./binary-log.ts";
 import { LastingSession } from "./lasting-session.ts";
+import { quoted } from "./restored-schema.ts";
 import { rewriteAt } from "./rewrite.ts";
 import type { MysqlSession } from "./session.ts";
 import { storedTables, valuesOf } from "./table-shapes.ts";
@@ -96,8 +97,4 @@ async function allRows(session: MysqlSession, limit: number, skipped: readonly s
   }
   await session.query("commit");
   return found;
-}
-
-function quoted(name: string): string {
-  return `\`${name.replaceAll("`", "``")}\``;
 }

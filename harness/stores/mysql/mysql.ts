@@ -1,10 +1,9 @@
 /** MySQL or MariaDB for targets that name it: the server of a URL, a program of this machine, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { dockerRun } from "../../environment/containers/docker-run.ts";
+import { hasImage, startDockerRun } from "../../environment/containers/docker-run.ts";
 import { givenUrl } from "../../environment/databases/given-server.ts";
 import { folderSnapshots } from "../../environment/databases/snapshots.ts";
-import { outputOf } from "../../environment/machine/program.ts";
 import { type KeptProcess, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
 import { restartable } from "../../environment/restartable.ts";
 import type { RunningServer, ServerOptions } from "../../environment/server.ts";
@@ -27,7 +26,7 @@ export async function startMysql(reaper: Reaper, logs: string, options: ServerOp
     return { url: await databaseOnServer(url, reaper, logs, options), isShared: true, ended: () => null };
   const log = join(logs, "mysql.log");
   const installed = await installedServer(reaper, log, options);
-  const run = installed?.run ?? (await containerStarter(reaper, logs, log, options));
+  const run = installed?.run ?? (await containerStarter(reaper, logs, options));
   const { port, process } = await startOnFreePort({
     name: "MySQL",
     start: async (port) => ({ port, process: await run(port) }),
@@ -55,31 +54,18 @@ export async function startMysql(reaper: Reaper, logs: string, options: ServerOp
 
 type Run = (port: number) => Promise<KeptProcess>;
 
-async function containerStarter(reaper: Reaper, logs: string, log: string, options: ServerOptions): Promise<Run> {
-  if ((await outputOf("docker", ["image", "inspect", IMAGE])) !== null) {
-    return (port) => startContainer(reaper, port, logs, log, options);
+async function containerStarter(reaper: Reaper, logs: string, { secrets, showsChanges }: ServerOptions): Promise<Run> {
+  if (!(await hasImage(IMAGE))) {
+    throw new Failure(
+      "unavailable",
+      `the service needs MySQL, and none was found: give its URL in ${VARIABLE}, install a server (Debian: apt-get install mariadb-server), or pull the image ${IMAGE} for a running Docker engine`,
+    );
   }
-  throw new Failure(
-    "unavailable",
-    `the service needs MySQL, and none was found: give its URL in ${VARIABLE}, install a server (Debian: apt-get install mariadb-server), or pull the image ${IMAGE} for a running Docker engine`,
-  );
-}
-
-async function startContainer(
-  reaper: Reaper,
-  port: number,
-  logs: string,
-  log: string,
-  { secrets, showsChanges }: ServerOptions,
-): Promise<KeptProcess> {
-  const env = ownEnvironment();
-  const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
-  const command = await dockerRun(reaper, { server: "mysql", env, logs }, [
-    ...args,
-    CHARACTER_SET,
-    ...(showsChanges ? BINARY_LOG : []),
-  ]);
-  return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
+  const settings = [CHARACTER_SET, ...(showsChanges ? BINARY_LOG : [])];
+  return (port) => {
+    const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
+    return startDockerRun(reaper, { server: "mysql", env: ownEnvironment(), logs, secrets }, [...args, ...settings]);
+  };
 }
 
 async function createDatabase(port: number, signal: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 /** Reads the target's ground truth from MySQL or MariaDB. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
-import { GROUND_TRUTH_CHARACTERS_MAX, GROUND_TRUTH_ROWS_MAX, type Reading, tooManyRows } from "../../probes/reading.ts";
+import { checkSize, type Reading } from "../../probes/reading.ts";
 import { MysqlSession } from "./session.ts";
 
 /** Reads the results of all queries as of one moment, in a transaction that cannot write. */
@@ -20,7 +20,7 @@ export async function readMysql(
     try {
       const reading = await session.query(sql, (row, rows) => {
         characters += JSON.stringify(row).length;
-        if (rows > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
+        checkSize(rows, characters);
       });
       readings.push(reading);
     } catch (error) {

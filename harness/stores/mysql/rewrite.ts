@@ -1,12 +1,11 @@
 /** Changes cells of one row of the run's own database. */
 import type { RowRewrite } from "../../probes/tables/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
+import { quoted } from "./restored-schema.ts";
 import { MysqlSession } from "./session.ts";
 
 /** A row that stays locked for longer keeps its values. */
 const LOCK_MS = 2_000;
-
-const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
 
 export function rewriteAt(url: string, signal: AbortSignal): RowRewrite {
   return async (row, cells) => {

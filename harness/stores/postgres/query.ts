@@ -1,13 +1,7 @@
 /** Reads the target's ground truth from PostgreSQL. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
-import {
-  GROUND_TRUTH_CHARACTERS_MAX,
-  GROUND_TRUTH_ROWS_MAX,
-  type Reading,
-  type Row,
-  tooManyRows,
-} from "../../probes/reading.ts";
+import { checkSize, type Reading, type Row } from "../../probes/reading.ts";
 import { PostgresSession, statementLimit } from "./session.ts";
 
 /** Rows are fetched in parts, so that a query for too many rows ends early. */
@@ -56,7 +50,7 @@ async function fetchAll(session: PostgresSession, sql: string): Promise<Reading>
     rows.push(...part.rows);
     const fetched = JSON.stringify(part.rows).length;
     characters += fetched;
-    if (rows.length > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
+    checkSize(rows.length, characters);
     if (part.rows.length < size) {
       await session.query("close books");
       return { columns: part.fields.map(({ name }) => name), rows };

@@ -4,7 +4,8 @@
  * ends each round trip (PostgreSQL documentation, "Frontend/Backend Protocol", message formats).
  */
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
+import { listenLocally, portOf } from "../../environment/network/port.ts";
 import type { ServerTls } from "../../environment/server.ts";
 import { type Upstream, Wire } from "../../store-proxy/wire.ts";
 import { answerEncryption } from "./encryption.ts";
@@ -25,9 +26,7 @@ export class RoundTripCounter implements AsyncDisposable {
 
   static async open(url: string, tls?: ServerTls): Promise<RoundTripCounter> {
     const counter = new RoundTripCounter(new URL(url), tls);
-    // An open counter does not keep the process alive.
-    counter.#server.listen(0, "127.0.0.1").unref();
-    await once(counter.#server, "listening");
+    await listenLocally(counter.#server);
     return counter;
   }
 
@@ -35,7 +34,7 @@ export class RoundTripCounter implements AsyncDisposable {
   get url(): string {
     const url = new URL(this.#target);
     url.hostname = "127.0.0.1";
-    url.port = String((this.#server.address() as AddressInfo).port);
+    url.port = String(portOf(this.#server));
     return url.href;
   }
 

@@ -1,7 +1,7 @@
 /** Redis for targets that name it: the server of a URL, a program on PATH, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { dockerRun } from "../../environment/containers/docker-run.ts";
+import { hasImage, startDockerRun } from "../../environment/containers/docker-run.ts";
 import { givenUrl } from "../../environment/databases/given-server.ts";
 import { outputOf } from "../../environment/machine/program.ts";
 import { checkListening } from "../../environment/network/port.ts";
@@ -29,9 +29,13 @@ export async function startRedis(reaper: Reaper, logs: string, options: ServerOp
     program === null
       ? startContainer(reaper, port, logs, options)
       : reaper.start({
-          ...commonOptions(logs, options),
           file: program.file,
           args: [...settingsFor(port), "--bind", "127.0.0.1", ...settings],
+          env: ownEnvironment(),
+          directory: "/",
+          log: join(logs, "redis.log"),
+          secrets: options.secrets,
+          stopSignal: "SIGTERM",
         });
   const folder = await reaper.makeDirectory("idemproof-redis-");
   const { port, process: started } = await startOnFreePort({
@@ -85,24 +89,18 @@ function settingsFor(port: number): readonly string[] {
   return ["--port", String(port), "--save", "", "--appendonly", "no", ...replication];
 }
 
-function commonOptions(logs: string, { secrets }: ServerOptions) {
-  const log = join(logs, "redis.log");
-  return { env: ownEnvironment(), directory: "/", log, secrets, stopSignal: "SIGTERM" as const };
-}
-
 async function startContainer(
   reaper: Reaper,
   port: number,
   logs: string,
-  options: ServerOptions,
+  { secrets }: ServerOptions,
 ): Promise<KeptProcess> {
-  if ((await outputOf("docker", ["image", "inspect", IMAGE])) === null) {
+  if (!(await hasImage(IMAGE))) {
     throw new Failure(
       "unavailable",
       `the service needs Redis, and none was found: give its URL in ${VARIABLE}, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image ${IMAGE} for a running Docker engine`,
     );
   }
-  const common = commonOptions(logs, options);
   const args = ["--publish", `127.0.0.1:${port}:${port}`, IMAGE, "redis-server", ...settingsFor(port)];
-  return reaper.start({ ...common, ...(await dockerRun(reaper, { server: "redis", env: common.env, logs }, args)) });
+  return startDockerRun(reaper, { server: "redis", env: ownEnvironment(), logs, secrets }, args);
 }

@@ -2,13 +2,7 @@
 import { rmSync } from "node:fs";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
-import {
-  GROUND_TRUTH_CHARACTERS_MAX,
-  GROUND_TRUTH_ROWS_MAX,
-  type Reading,
-  type Row,
-  tooManyRows,
-} from "../../probes/reading.ts";
+import { checkSize, type Reading, type Row } from "../../probes/reading.ts";
 import { useFile } from "./file-use.ts";
 
 export interface QueryJob {
@@ -67,7 +61,8 @@ function read(database: Libsql.Database, sql: string): Reading {
     const values = (found as unknown[]).map((value) => jsonValueOf(value, guarded === null ? "hex" : "utf8"));
     const row = Object.fromEntries(columns.map((name, index) => [name, values[index]]));
     characters += JSON.stringify(row).length;
-    if (rows.push(row) > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
+    rows.push(row);
+    checkSize(rows.length, characters);
   }
   return { columns, rows };
 }

@@ -6,6 +6,7 @@
 import type { SqliteControls, SqliteWrite } from "../../model/run/controls.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
 import { isSqlite, sqliteFilesBelow } from "./scratch-files.ts";
+import { quoted } from "./table-shapes.ts";
 
 const TIMEOUT_MS = 30_000;
 const LOG = "idemproof_writes";
@@ -73,7 +74,7 @@ async function recurringWrites(path: string, send: () => Promise<unknown>): Prom
 }
 
 function trigger(name: string, when: "before" | "after", { table, verb }: SqliteWrite, body: string): string {
-  return `create trigger ${name} ${when} ${verb} on "${table.replaceAll('"', '""')}" begin ${body}; end`;
+  return `create trigger ${name} ${when} ${verb} on ${quoted(table)} begin ${body}; end`;
 }
 
 async function column(path: string, query: string): Promise<readonly string[]> {

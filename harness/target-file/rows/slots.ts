@@ -1,7 +1,7 @@
 /** Finds the texts of a target file that have `${row.name}`. */
 import { columnNamesIn, type Slot } from "../../model/target/rows.ts";
 import type { TargetFile } from "../../model/target/target.ts";
-import { mapIn, type Path, valueIn } from "../file-value.ts";
+import { mapIn, textsIn, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 
 const REQUEST = /^(?:operations\n.*\n(?:setup\n.*\n)?request|deliveries\n.*)\n(path|webhook|headers|body|form)(?:\n|$)/;
@@ -9,7 +9,8 @@ const CALLER_HEADER = /^callers\n.*\nheaders\n/;
 
 /** `file`: as its author wrote it. */
 export function slotsIn(file: unknown): { readonly slots: readonly Slot[]; readonly mistakes: readonly Mistake[] } {
-  const found = textsIn(file, []).map((text) => slotOf(file, text));
+  const texts = textsIn(file, []).filter(({ text }) => columnNamesIn(text).length > 0);
+  const found = texts.map((text) => slotOf(file, text));
   return { slots: found.filter((one) => "place" in one), mistakes: found.filter((one) => "problem" in one) };
 }
 
@@ -46,10 +47,4 @@ function slotOf(file: unknown, { path, text }: Omit<Slot, "place">): Slot | Mist
   if (!whole.endsWith("\n")) return { path, text, place: "body" };
   const request = path.slice(0, whole.split("\n").length - 2);
   return { path, text, place: valueIn(file, [...request, "form"]) === undefined ? "value" : "field" };
-}
-
-function textsIn(value: unknown, path: Path): readonly Omit<Slot, "place">[] {
-  if (typeof value === "string") return columnNamesIn(value).length === 0 ? [] : [{ path, text: value }];
-  if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([name, one]) => textsIn(one, [...path, name]));
 }

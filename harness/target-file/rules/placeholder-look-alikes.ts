@@ -1,7 +1,7 @@
 /** Placeholders as shells, OpenAPI, and Postman write them. Nothing replaces these, but the text may be meant, so each is a warning. */
-import { valueIn } from "../file-value.ts";
+import { type PlacedText, textsIn, valueIn } from "../file-value.ts";
 import { lineOf } from "../mistake.ts";
-import { namesForBodies, type PlacedText, textsIn } from "./placeholder-rules.ts";
+import { namesForBodies } from "./placeholder-rules.ts";
 import { PROVIDED_NAMES } from "./start-names.ts";
 
 /** `$TOKEN`, `{{token}}`, `{id}`, and the `:id` of a route. Not the `$` inside a password hash. */

@@ -2,7 +2,7 @@
 
 import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { type Json, mapIn, type Path, valueIn } from "../file-value.ts";
+import { type Json, mapIn, type Path, textsIn } from "../file-value.ts";
 import { lineOf, type Mistake } from "../mistake.ts";
 import { sharedValuesOf, valuesOfSetup } from "../related-groups.ts";
 
@@ -64,16 +64,4 @@ function unknownIn(text: string, known: readonly string[]): readonly string[] {
 function problemOf(name: string, known: readonly string[]): string {
   const all = [...known.map((one) => `\${${one}}`), "${env:NAME} for a variable of the environment"];
   return `found \${${name}}, which is not defined, expected ${all.join(", ")}, or $\${${name}} for the text itself${suggestion(name, known)}`;
-}
-
-export interface PlacedText {
-  readonly path: Path;
-  readonly text: string;
-}
-
-export function textsIn(file: unknown, path: Path): readonly PlacedText[] {
-  const value = valueIn(file, path);
-  if (typeof value === "string") return [{ path, text: value }];
-  if (typeof value !== "object" || value === null) return [];
-  return Object.keys(value).flatMap((name) => textsIn(file, [...path, name]));
 }
