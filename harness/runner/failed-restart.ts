@@ -6,7 +6,9 @@ const LINES_SHOWN = 3;
 
 /** The message is one line, because it becomes a reason of the verdict. */
 export function failedRestart(cause: Failure, scenario: string): Failure {
-  const [what, ...log] = cause.message.split("\n");
+  const log = cause.log?.split("\n") ?? [];
   const last = log.slice(-LINES_SHOWN).map((line) => line.trim());
-  return new Failure("target-lost", `at a restart in ${scenario}, ${what} ${last.join(" | ")}`.trim(), { cause });
+  return new Failure("target-lost", `at a restart in ${scenario}, ${cause.headline} ${last.join(" | ")}`.trim(), {
+    cause,
+  });
 }

@@ -10,7 +10,7 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { isMap } from "./file-value.ts";
-import { lineOf, type Mistake } from "./mistake.ts";
+import type { Mistake } from "./mistake.ts";
 import { contractRules } from "./rules/contract-rules.ts";
 import { asMeant } from "./schema/as-meant.ts";
 import { formOf } from "./schema/form.ts";
@@ -47,7 +47,7 @@ export async function readClient(path: string | undefined, choices: ClientChoice
     ...(parsed.success ? unknownNames(parsed.data) : schemaMistakes(parsed.error.issues, formOf(clientSchema), value)),
     ...(isMap(value) ? contractRules(value) : []),
     ...copiedSpaces(value),
-  ].map((mistake) => ({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) }));
+  ].map((mistake) => source.placed(mistake));
   const problems = [...source.problems, ...mistakes];
   if (!parsed.success || problems.length > 0) throw failureOf(file, problems, "client");
   return described(parsed.data, dirname(resolve(file)), choices);

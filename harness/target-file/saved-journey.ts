@@ -3,7 +3,7 @@ import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type SavedStep, savedJourney } from "../model/target/journeys.ts";
 import { withEnvironment } from "./environment-values.ts";
-import { lineOf, type Mistake } from "./mistake.ts";
+import type { Mistake } from "./mistake.ts";
 import { asMeant } from "./schema/as-meant.ts";
 import { formOf } from "./schema/form.ts";
 import { schemaMistakes } from "./schema/schema-mistakes.ts";
@@ -21,7 +21,7 @@ export async function readSavedJourney(path: string): Promise<readonly SavedStep
   const mistakes = [
     ...withEnvironment(value, process.env).mistakes,
     ...(parsed.success ? unknownNames(parsed.data.steps) : schemaMistakes(parsed.error.issues, form, value)),
-  ].map((mistake) => ({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) }));
+  ].map((mistake) => source.placed(mistake));
   const problems = [...source.problems, ...mistakes];
   if (!parsed.success || problems.length > 0) throw failureOf(path, problems, "journey");
   return parsed.data.steps;

@@ -56,7 +56,7 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
   for (const mistake of [...foldedRules(source), ...("mistakes" in target ? target.mistakes : [])]) {
     // A name with such a space is unknown because of the space, which was listed before.
     if (String(mistake.path.at(-1)).includes("\u00a0")) continue;
-    problems.push({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) });
+    problems.push(source.placed(mistake));
   }
   if (problems.length > 0 || "mistakes" in target) throw failureOf(file, problems);
   const paths = [
@@ -174,9 +174,9 @@ function withoutRepetitions(mistakes: readonly Mistake[]): readonly Mistake[] {
 export function failureOf(file: string, problems: readonly PlacedProblem[], kind: FileKind = "target"): Failure {
   const lines = new Map<string, string>();
   const sorted = [...problems].sort((one, other) => one.line - other.line || one.column - other.column);
-  for (const { line, column, problem } of sorted) {
+  for (const { line, column, problem, mistake } of sorted) {
     const place = `${line}:${column}`;
-    const withoutPath = `${place} ${problem.slice(problem.indexOf(": found ") + 1)}`;
+    const withoutPath = `${place} ${mistake?.problem ?? problem}`;
     if (!lines.has(withoutPath)) lines.set(withoutPath, `  ${file}:${place}: ${problem}`);
   }
   const listed = [...lines.values()].slice(0, MISTAKES_LISTED_MAX);

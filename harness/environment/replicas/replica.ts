@@ -13,7 +13,7 @@ import type { KeptProcess, Reaper } from "../process/reaper.ts";
 import { withConfigFiles } from "../start/config-files.ts";
 import { likelyFix } from "../start/likely-fix.ts";
 import { namedPorts } from "../start/start-names.ts";
-import { isRefused, type Readiness, startOnFreePort, untilReady } from "../start/start-on-free-port.ts";
+import { ClosedPort, type Readiness, startOnFreePort, untilReady } from "../start/start-on-free-port.ts";
 import { type CommandOptions, type Names, targetCommand } from "../start/target-command.ts";
 import { type OtherPort, otherPortWatch } from "./other-port.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
@@ -107,7 +107,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
     ...readinessOf(options, number),
     fixIn,
     onProblem: async (problem, log) => {
-      if (!isRefused(problem)) elsewhere = null;
+      if (!(problem instanceof ClosedPort)) elsewhere = null;
       else if (started && ports) elsewhere ??= await watch(started.process, started.names);
       if (elsewhere !== null && options.endsAtOtherPort) throw elsewhere;
       await news(problem, log);
@@ -187,7 +187,8 @@ class StartedReplica implements Replica {
     }
     const outcome = await this.#askReady(ready);
     if (outcome.kind !== "responded") {
-      throw new Error(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
+      const Problem = outcome.reason === "ECONNREFUSED" ? ClosedPort : Error;
+      throw new Problem(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
     }
     const { status } = outcome;
     if (!takesAnyResponse && status !== start.readyStatus && (status < 200 || status > 299)) {

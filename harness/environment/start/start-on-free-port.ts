@@ -14,6 +14,9 @@ const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
 
 const SILENT = "it neither listens nor logs. Check that the command starts the server, and on the port ${port}";
 
+/** A check has found that nothing listens yet. */
+export class ClosedPort extends Error {}
+
 export interface Readiness {
   /** The server in messages, such as "PostgreSQL". */
   readonly name: string;
@@ -79,7 +82,9 @@ export async function untilReady(
       const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
       throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem, {
         service: service(true),
-        fixIn: fixIn && ((log) => fixIn(log) ?? (log.trim() === "" && isRefused(problem) ? { text: SILENT } : null)),
+        fixIn:
+          fixIn &&
+          ((log) => fixIn(log) ?? (log.trim() === "" && problem instanceof ClosedPort ? { text: SILENT } : null)),
       });
     }
     await onProblem?.(problem, process.log);
@@ -100,10 +105,6 @@ function problemOf(check: () => Promise<void>): Promise<unknown> {
     () => null,
     (error: unknown) => error,
   );
-}
-
-export function isRefused(problem: unknown): boolean {
-  return messageOf(problem).includes("ECONNREFUSED");
 }
 
 async function notReady(

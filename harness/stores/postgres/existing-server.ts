@@ -10,7 +10,7 @@ import { ownEnvironment, type Reaper } from "../../environment/process/reaper.ts
 import { placeOf } from "../../probes/address.ts";
 import { watchConnections } from "./connection-watch.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
-import { adviceOn, openServerSession, withDatabase } from "./server-session.ts";
+import { adviceOn, OldServer, openServerSession, withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
 
 /** A server across a network may be slow. */
@@ -59,7 +59,7 @@ const VERSION_MIN = 13;
 
 export function checkVersion(version: string): void {
   if (Number.parseInt(version, 10) < VERSION_MIN) {
-    throw new Error(`found PostgreSQL ${version}, which is too old, expected ${VERSION_MIN} or newer`);
+    throw new OldServer(`found PostgreSQL ${version}, which is too old, expected ${VERSION_MIN} or newer`);
   }
 }
 

@@ -38,6 +38,8 @@ const CERTIFICATE_CODES = [
   "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
 ];
 
+export class OldServer extends Error {}
+
 /** What is missing, as the end of a sentence. */
 export function adviceOn(error: unknown): string {
   const message = messageOf(error);
@@ -47,7 +49,7 @@ export function adviceOn(error: unknown): string {
   if (codeOf(error) === "ERR_TLS_CERT_ALTNAME_INVALID") return "use a host name that is in the server's certificate";
   if (/no encryption|SSL off|SSL required/i.test(message))
     return "add sslmode=verify-full to the URL: the server asks for TLS";
-  if (/expected 13 or newer/.test(message))
+  if (error instanceof OldServer)
     return "give another server, or leave --database out so that Idemproof starts its own";
   return "expected a server on which this user may create a database: correct the URL, or leave --database out so that Idemproof starts its own server";
 }

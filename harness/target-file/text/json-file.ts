@@ -1,6 +1,5 @@
 /** Reads a JSON file that people edit. It may have a trailing comma, and its mistakes are named with their lines. */
 import type { z } from "zod";
-import { lineOf } from "../mistake.ts";
 import { asMeant } from "../schema/as-meant.ts";
 import { formOf } from "../schema/form.ts";
 import { schemaMistakes } from "../schema/schema-mistakes.ts";
@@ -17,7 +16,7 @@ export function editedJson<Value>(
   if (parsed.success && source.problems.length === 0) return { value: parsed.data };
   const mistakes =
     parsed.success || value === undefined ? [] : schemaMistakes(parsed.error.issues, formOf(schema), value);
-  const placed = mistakes.map((one) => ({ ...source.positionOf(one.path, one.isName), problem: lineOf(one) }));
+  const placed = mistakes.map((one) => source.placed(one));
   return {
     mistakes: [...source.problems, ...placed].map(({ line, column, problem }) => `${line}:${column}: ${problem}`),
   };

@@ -14,6 +14,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { messageOf } from "../../core/fail.ts";
+import { lineOf, type Mistake } from "../mistake.ts";
 import { duplicateNames } from "./duplicate-names.ts";
 import { COMMENT } from "./foreign-text.ts";
 import { isDeeperThan, isTextDeeperThan } from "./nesting.ts";
@@ -28,6 +29,8 @@ export interface Position {
 
 export interface PlacedProblem extends Position {
   readonly problem: string;
+  /** Left out if the problem is one of the text, and not of a value. */
+  readonly mistake?: Mistake;
 }
 
 /** A small file with more aliases can expand to gigabytes. No target file needs so many. */
@@ -69,6 +72,10 @@ export class YamlSource {
       offset = isLast && !isName && step.value?.range ? step.value.range[0] : step.offset;
     }
     return this.#position(offset);
+  }
+
+  placed(mistake: Mistake): PlacedProblem {
+    return { ...this.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake), mistake };
   }
 
   /** The text at a path with its line breaks, also those that YAML turns into spaces. Escapes stay as they are typed. */
