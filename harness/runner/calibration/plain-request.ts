@@ -1,6 +1,7 @@
 /** Sends one request of the calibration, and waits for it to show in the ground truth. No history records it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { GroundTruthReading } from "../../model/run/event.ts";
+import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
@@ -9,6 +10,8 @@ import { hasSuccessStatus } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 
 const BETWEEN_READINGS_MS = 50;
+/** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
+const RESPONSE_WITHIN_MS = 10_000;
 
 export interface Sent {
   readonly attempt: Attempt;
@@ -25,6 +28,22 @@ export async function sendPlain(stage: Stage, builder: AttemptBuilder, plan: Att
   const from = performance.now();
   const outcome = await sendAttempt(stage, built);
   return { attempt: built.attempt, place: placeOf(stage, built), outcome, tookMs: performance.now() - from };
+}
+
+/** Sends the request again while the target tells it to wait, unless `isEnough` stops that. */
+export async function sendPatiently(
+  stage: Stage,
+  builder: AttemptBuilder,
+  plan: AttemptPlan,
+  isEnough: (sent: Sent) => boolean = () => false,
+): Promise<Sent> {
+  const end = performance.now() + RESPONSE_WITHIN_MS;
+  for (;;) {
+    const sent = await sendPlain(stage, builder, plan);
+    const isOver = isEnough(sent) || performance.now() >= end;
+    if (isOver || !isToldToWait(stage.target.contract, sent.outcome)) return sent;
+    await sleep(retryAfterMs(sent.outcome), undefined, { signal: stage.signal });
+  }
 }
 
 export function firstCallerOf({ target }: Stage): string {

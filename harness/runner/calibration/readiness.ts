@@ -3,36 +3,24 @@
  * the ground truth does not show it, no later verdict would be reliable.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
-import { unknownEncodingIn } from "../../burst/content-encoding.ts";
-import { lossInWords } from "../../burst/send-once.ts";
 import { Failure, gotServerError, messageOf, withGuess } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
-import type { Effect, GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
-import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
-import { excerpt, type Outcome } from "../../model/target/operation.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { compensationHint, failsByDesign } from "./failing-plain.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
 import { checkFurtherOperations } from "./further-operations.ts";
+import { checkEffect, checkRecord } from "./plain-ground-truth.ts";
 import { failureOfJob } from "./plain-job.ts";
-import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
+import { isSuccess, readUntil, type Sent, sendPatiently } from "./plain-request.ts";
+import { checkEncoding, checkResponse } from "./plain-response.ts";
 import { plainTotals } from "./plain-totals.ts";
-import { refusedCallAdvice } from "./refused-calls.ts";
-import { requestLine, responseWords } from "./sent-words.ts";
 import { learnSecret } from "./signing-secret.ts";
-import { unreadableText } from "./unreadable.ts";
-import { webhookHint } from "./webhook-notes.ts";
 
 const SCENARIO = "plain-request";
-/** Like its effect, the record of a key may be written a moment after the response. */
-const RECORD_WITHIN_MS = 2_000;
-/** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
-const RESPONSE_WITHIN_MS = 10_000;
-const END_KNOWN_MS = 300;
 /** A job may fail, but a plain request must take effect within this many tries. */
 const JOB_TRIES = 8;
 /** The first requests to each replica may get a server error, while it opens its connections. */
@@ -225,123 +213,4 @@ async function checkSecret(stage: Stage, builder: AttemptBuilder, plan: AttemptP
     builder.renew([signed]);
     return isSuccess(stage, await sendPatiently(stage, builder, signed));
   });
-}
-
-/** Compressed bytes would make equal responses look different, and hide what they say. */
-function checkEncoding({ target }: Stage, endpoint: string, outcome: Outcome): void {
-  if (outcome.kind !== "responded" || !outcome.body.text.includes("\ufffd")) return;
-  const unknown = unknownEncodingIn(outcome.headers["content-encoding"]);
-  if (unknown === undefined) return;
-  throw new Failure(
-    "not-ready",
-    `${target.file.name}: the response to ${endpoint} has the Content-Encoding ${JSON.stringify(excerpt(unknown))}, expected gzip, deflate, br, or with Node.js 22.15 or later zstd: set \`accept-encoding: gzip\` in the headers of the request`,
-  );
-}
-
-/** Sends the request again while the target tells it to wait, unless `isEnough` stops that. */
-async function sendPatiently(
-  stage: Stage,
-  builder: AttemptBuilder,
-  plan: AttemptPlan,
-  isEnough: (sent: Sent) => boolean = () => false,
-): Promise<Sent> {
-  const end = performance.now() + RESPONSE_WITHIN_MS;
-  for (;;) {
-    const sent = await sendPlain(stage, builder, plan);
-    const isOver = isEnough(sent) || performance.now() >= end;
-    if (isOver || !isToldToWait(stage.target.contract, sent.outcome)) return sent;
-    await sleep(retryAfterMs(sent.outcome), undefined, { signal: stage.signal });
-  }
-}
-
-/** `endpoint`: only for a plain request. */
-async function checkResponse(stage: Stage, what: string, sent: Sent, endpoint?: string): Promise<void> {
-  if (isSuccess(stage, sent)) return;
-  const { file } = stage.target;
-  const { attempt, place, outcome } = sent;
-  const expected = file.operations[attempt.endpoint]?.success ?? [];
-  const got =
-    outcome.kind === "responded"
-      ? responseWords(stage, outcome.status, outcome.body.text)
-      : lossInWords(outcome, stage.timeoutMs);
-  const words = `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}`;
-  const status = outcome.kind === "responded" ? outcome.status : 0;
-  const hint = status > 0 && status < 500 ? compensationHint(stage, attempt.endpoint, false) : "";
-  const guess = `; ${await advice(stage, outcome)}${hint}${requestLine(attempt)}`;
-  throw new Failure("not-ready", `${words}${guess}`, {
-    service: { at: "request" },
-    refusal: { status, shown: got, endpoint },
-    guess,
-  });
-}
-
-async function advice(stage: Stage, outcome: Outcome): Promise<string> {
-  const ofCall = refusedCallAdvice(stage);
-  if (ofCall !== null) return ofCall;
-  if (outcome.kind === "responded") {
-    if (stage.target.file.deliveries === undefined)
-      return "check `request`, `success`, and `callers` in the target file";
-    if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
-    const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
-    return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;
-  }
-  if (outcome.kind === "refused" && /certificate|SELF_SIGNED|ISSUER|LEAF_SIGNATURE/i.test(outcome.reason)) {
-    return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";
-  }
-  if (stage.target.file.start === undefined) return "is the service running there?";
-  // The connections of a process close a moment before its exit is reported.
-  await sleep(END_KNOWN_MS, undefined, { signal: stage.signal });
-  return stage.running.ended() ?? "the service's output is in the folder logs of the report directory";
-}
-
-async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
-  const { name, effects } = stage.target.file;
-  if (effects === undefined) return null;
-  const isThere = (groundTruth: GroundTruthReading): boolean =>
-    groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
-  const first = await stage.groundTruth.read();
-  const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
-  if (isThere(last)) {
-    stage.groundTruth.remember(reference);
-    if (last !== first) stage.groundTruth.expectLate();
-    return last.effects?.find(({ operation }) => operation === reference) ?? null;
-  }
-  throw new Failure(
-    "not-ready",
-    last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms \`effects\` returned no row whose \`operation\` is its marker ${reference}: either the query reads the wrong table or column, or the service lost the write${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
-      : unreadableText(stage.target, last.failure),
-  );
-}
-
-/**
- * If this record is not read as finished, every key of the run would cause a false violation. Resolves to notes about
- * how the target stores its keys.
- */
-async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
-  const { name, records } = stage.target.file;
-  if (records === undefined || key === null) return [];
-  const statesIn = (groundTruth: GroundTruthReading): readonly string[] =>
-    groundTruth.records?.flatMap((record) => (record.key === key ? [record.state] : [])) ?? [];
-  const isFinished = (groundTruth: GroundTruthReading): boolean =>
-    statesIn(groundTruth).some((state) => records.completed.includes(state));
-  const last = await readUntil(stage, isFinished, RECORD_WITHIN_MS);
-  if (isFinished(last)) return [];
-  const states = statesIn(last);
-  const part = states.length === 0 && last.failure === null ? await stage.groundTruth.storedPartOf(key) : null;
-  if (part !== null) {
-    return [
-      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the service treats two keys that share this part as the same key. Key records are not compared`,
-    ];
-  }
-  const found =
-    states.length === 0
-      ? `\`records\` returned no row with its key ${key}: correct the query, or remove it if the service stores no keys`
-      : `the record of its key ${key} has the state ${states.join(", ")}, expected one of ${records.completed.join(", ")}: name the state of a finished request in \`records.completed\``;
-  throw new Failure(
-    "not-ready",
-    last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
-      : unreadableText(stage.target, last.failure),
-  );
 }

@@ -24,7 +24,7 @@ import { RecoveryOperations } from "./recovery-operations.ts";
  */
 const INJECTIONS_SHARE = 0.25;
 
-interface Parts {
+export interface ScenarioParts {
   readonly stage: Stage;
   readonly scenario: string;
   readonly builder: AttemptBuilder;
@@ -35,7 +35,7 @@ interface Parts {
 }
 
 export class FaultRunner {
-  readonly #parts: Parts;
+  readonly #parts: ScenarioParts;
   readonly #locks: LockWatch;
   readonly #operations: RecoveryOperations;
   #count: number;
@@ -43,7 +43,7 @@ export class FaultRunner {
   #cut: readonly number[] = [];
 
   /** `earlier`: that of the scenario's last try, so that no two faults get one id. */
-  constructor(parts: Parts, earlier?: FaultRunner) {
+  constructor(parts: ScenarioParts, earlier?: FaultRunner) {
     this.#count = earlier === undefined ? 0 : earlier.#count;
     this.#parts = parts;
     this.#locks = new LockWatch(parts.stage, parts.scenario);

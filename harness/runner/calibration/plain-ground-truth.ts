@@ -1,0 +1,63 @@
+/** Checks that the ground truth shows a plain request: its effect, and the record of its key. */
+import { Failure } from "../../core/fail.ts";
+import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import type { Stage } from "../stage.ts";
+import { readUntil } from "./plain-request.ts";
+import { unreadableText } from "./unreadable.ts";
+import { webhookHint } from "./webhook-notes.ts";
+
+/** Like its effect, the record of a key may be written a moment after the response. */
+const RECORD_WITHIN_MS = 2_000;
+
+export async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
+  const { name, effects } = stage.target.file;
+  if (effects === undefined) return null;
+  const isThere = (groundTruth: GroundTruthReading): boolean =>
+    groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
+  const first = await stage.groundTruth.read();
+  const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
+  if (isThere(last)) {
+    stage.groundTruth.remember(reference);
+    if (last !== first) stage.groundTruth.expectLate();
+    return last.effects?.find(({ operation }) => operation === reference) ?? null;
+  }
+  throw new Failure(
+    "not-ready",
+    last.failure === null
+      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms \`effects\` returned no row whose \`operation\` is its marker ${reference}: either the query reads the wrong table or column, or the service lost the write${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
+      : unreadableText(stage.target, last.failure),
+  );
+}
+
+/**
+ * If this record is not read as finished, every key of the run would cause a false violation. Resolves to notes about
+ * how the target stores its keys.
+ */
+export async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
+  const { name, records } = stage.target.file;
+  if (records === undefined || key === null) return [];
+  const statesIn = (groundTruth: GroundTruthReading): readonly string[] =>
+    groundTruth.records?.flatMap((record) => (record.key === key ? [record.state] : [])) ?? [];
+  const isFinished = (groundTruth: GroundTruthReading): boolean =>
+    statesIn(groundTruth).some((state) => records.completed.includes(state));
+  const last = await readUntil(stage, isFinished, RECORD_WITHIN_MS);
+  if (isFinished(last)) return [];
+  const states = statesIn(last);
+  const part = states.length === 0 && last.failure === null ? await stage.groundTruth.storedPartOf(key) : null;
+  if (part !== null) {
+    return [
+      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the service treats two keys that share this part as the same key. Key records are not compared`,
+    ];
+  }
+  const found =
+    states.length === 0
+      ? `\`records\` returned no row with its key ${key}: correct the query, or remove it if the service stores no keys`
+      : `the record of its key ${key} has the state ${states.join(", ")}, expected one of ${records.completed.join(", ")}: name the state of a finished request in \`records.completed\``;
+  throw new Failure(
+    "not-ready",
+    last.failure === null
+      ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
+      : unreadableText(stage.target, last.failure),
+  );
+}

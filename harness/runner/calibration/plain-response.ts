@@ -1,0 +1,64 @@
+/** Checks the response to a plain request, and says what to change if it is not the expected one. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { unknownEncodingIn } from "../../burst/content-encoding.ts";
+import { lossInWords } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import { excerpt, type Outcome } from "../../model/target/operation.ts";
+import type { Stage } from "../stage.ts";
+import { compensationHint } from "./failing-plain.ts";
+import { isSuccess, type Sent } from "./plain-request.ts";
+import { refusedCallAdvice } from "./refused-calls.ts";
+import { requestLine, responseWords } from "./sent-words.ts";
+
+const END_KNOWN_MS = 300;
+
+/** `endpoint`: only for a plain request. */
+export async function checkResponse(stage: Stage, what: string, sent: Sent, endpoint?: string): Promise<void> {
+  if (isSuccess(stage, sent)) return;
+  const { file } = stage.target;
+  const { attempt, place, outcome } = sent;
+  const expected = file.operations[attempt.endpoint]?.success ?? [];
+  const got =
+    outcome.kind === "responded"
+      ? responseWords(stage, outcome.status, outcome.body.text)
+      : lossInWords(outcome, stage.timeoutMs);
+  const words = `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}`;
+  const status = outcome.kind === "responded" ? outcome.status : 0;
+  const hint = status > 0 && status < 500 ? compensationHint(stage, attempt.endpoint, false) : "";
+  const guess = `; ${await advice(stage, outcome)}${hint}${requestLine(attempt)}`;
+  throw new Failure("not-ready", `${words}${guess}`, {
+    service: { at: "request" },
+    refusal: { status, shown: got, endpoint },
+    guess,
+  });
+}
+
+async function advice(stage: Stage, outcome: Outcome): Promise<string> {
+  const ofCall = refusedCallAdvice(stage);
+  if (ofCall !== null) return ofCall;
+  if (outcome.kind === "responded") {
+    if (stage.target.file.deliveries === undefined)
+      return "check `request`, `success`, and `callers` in the target file";
+    if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
+    const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
+    return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;
+  }
+  if (outcome.kind === "refused" && /certificate|SELF_SIGNED|ISSUER|LEAF_SIGNATURE/i.test(outcome.reason)) {
+    return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";
+  }
+  if (stage.target.file.start === undefined) return "is the service running there?";
+  // The connections of a process close a moment before its exit is reported.
+  await sleep(END_KNOWN_MS, undefined, { signal: stage.signal });
+  return stage.running.ended() ?? "the service's output is in the folder logs of the report directory";
+}
+
+/** Compressed bytes would make equal responses look different, and hide what they say. */
+export function checkEncoding({ target }: Stage, endpoint: string, outcome: Outcome): void {
+  if (outcome.kind !== "responded" || !outcome.body.text.includes("\ufffd")) return;
+  const unknown = unknownEncodingIn(outcome.headers["content-encoding"]);
+  if (unknown === undefined) return;
+  throw new Failure(
+    "not-ready",
+    `${target.file.name}: the response to ${endpoint} has the Content-Encoding ${JSON.stringify(excerpt(unknown))}, expected gzip, deflate, br, or with Node.js 22.15 or later zstd: set \`accept-encoding: gzip\` in the headers of the request`,
+  );
+}
