@@ -45,7 +45,7 @@ export class Clients {
     this.#kinds = random.fork("kinds");
     this.#waits = random.fork("waits");
     this.#stop = stop;
-    this.#unresolved = new UnresolvedKeys(parts, (operation, withinMs) => this.#isRemembered(operation, withinMs));
+    this.#unresolved = new UnresolvedKeys(parts, (operation) => this.#isRemembered(operation, 0));
   }
 
   /** Starts one operation. Without a setup or a queue, its first request reaches the transport before this returns. */

@@ -16,7 +16,7 @@ const SAMPLE_MAX = 8;
 /** How long a client retries if the lease is long, or not documented. */
 const RETRY_MS_MAX = 6_000;
 
-type IsRemembered = (operation: Operation, inMs: number) => boolean;
+type IsRemembered = (operation: Operation) => boolean;
 
 export class UnresolvedKeys {
   readonly #parts: TrafficParts;
@@ -80,7 +80,7 @@ export class UnresolvedKeys {
       now,
       signal,
       send: async () => {
-        if (operation.hasSucceeded || !this.#isRemembered(operation, 0)) return null;
+        if (operation.hasSucceeded || !this.#isRemembered(operation)) return null;
         const { outcome, result } = await operation.send(transport, "patient");
         // The contract lets the service keep this error as the response to the key.
         return result === "failed" && mayStoreErrors(contract) ? null : { outcome, completedAt: now() };

@@ -1,14 +1,13 @@
 /** One request and its retry, for each operation and caller. They show whether the service works at all. */
-import { lossInWords } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
-import { excerpt, type Outcome } from "../../model/target/operation.ts";
-import { redacted } from "../../model/target/secrets.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { sendPlain } from "./plain-request.ts";
 import { checkPlainRequest } from "./readiness.ts";
+import { outcomeWords } from "./sent-words.ts";
 
 /** A request counts as failing only if it fails this often in a row, so that chance blames nothing. */
 const TRIES = 3;
@@ -47,10 +46,7 @@ async function checkWithRetry(stage: Stage, builder: AttemptBuilder, plan: Attem
   await checkPlainRequest(stage, builder, plan);
   const { outcome } = await sendPlain(stage, builder, plan);
   if (!isError(outcome)) return;
-  const got =
-    outcome.kind === "responded"
-      ? `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`
-      : lossInWords(outcome, stage.timeoutMs);
+  const got = outcomeWords(stage, outcome);
   const message = `${stage.target.file.name}: the retry of a plain ${plan.endpoint} by ${plan.caller} got ${got}`;
   throw new Failure("not-ready", message, { service: { at: "request" } });
 }

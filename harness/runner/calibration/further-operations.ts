@@ -7,7 +7,7 @@ import type { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { failureOfJob } from "./plain-job.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
-import { requestLine, responseWords } from "./sent-words.ts";
+import { outcomeWords, requestLine } from "./sent-words.ts";
 
 /** With the first plain request of each caller. */
 const OPERATIONS = 3;
@@ -42,7 +42,7 @@ export async function checkFurtherOperations(stage: Stage, builder: AttemptBuild
     const pauseMs = PAUSES_MS[refusals];
     refusals += 1;
     if (pauseMs === undefined) {
-      const got = responseWords(stage, outcome.status, outcome.body.text);
+      const got = outcomeWords(stage, outcome);
       throw new Failure(
         "not-ready",
         `${name}: ${endpoint} worked at first, and then ${refusals} new operations in a row failed without any fault. The last got ${got}. A run needs many: write \${operation} or \${number} into the field that works only once, or create what the request uses up with \`setup\`. If it uses nothing up, this is a defect of the service${requestLine(attempt)}`,

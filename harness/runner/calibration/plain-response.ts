@@ -1,14 +1,13 @@
 /** Checks the response to a plain request, and says what to change if it is not the expected one. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { unknownEncodingIn } from "../../burst/content-encoding.ts";
-import { lossInWords } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import { excerpt, type Outcome } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
 import { compensationHint } from "./failing-plain.ts";
 import { isSuccess, type Sent } from "./plain-request.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
-import { requestLine, responseWords } from "./sent-words.ts";
+import { outcomeWords, requestLine } from "./sent-words.ts";
 
 const END_KNOWN_MS = 300;
 
@@ -18,10 +17,7 @@ export async function checkResponse(stage: Stage, what: string, sent: Sent, endp
   const { file } = stage.target;
   const { attempt, place, outcome } = sent;
   const expected = file.operations[attempt.endpoint]?.success ?? [];
-  const got =
-    outcome.kind === "responded"
-      ? responseWords(stage, outcome.status, outcome.body.text)
-      : lossInWords(outcome, stage.timeoutMs);
+  const got = outcomeWords(stage, outcome);
   const words = `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}`;
   const status = outcome.kind === "responded" ? outcome.status : 0;
   const hint = status > 0 && status < 500 ? compensationHint(stage, attempt.endpoint, false) : "";

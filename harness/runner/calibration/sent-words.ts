@@ -1,10 +1,12 @@
 /** How a message shows a plain request that failed, and its response. */
-import { type Attempt, excerpt } from "../../model/target/operation.ts";
+import { lossInWords } from "../../burst/send-once.ts";
+import { type Attempt, excerpt, type Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Stage } from "../stage.ts";
 
-export function responseWords({ secrets }: Stage, status: number, body: string): string {
-  return `${status} with ${excerpt(redacted(body, secrets)) || "an empty body"}`;
+export function outcomeWords({ secrets, timeoutMs }: Stage, outcome: Outcome): string {
+  if (outcome.kind !== "responded") return lossInWords(outcome, timeoutMs);
+  return `${outcome.status} with ${excerpt(redacted(outcome.body.text, secrets)) || "an empty body"}`;
 }
 
 export function requestLine({ request: { method, path, body } }: Attempt): string {

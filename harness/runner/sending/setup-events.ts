@@ -2,23 +2,25 @@
  * What follows each request of a `setup` at Stripe: the customer pays, and the events arrive in their order. So the next
  * step, and the operation, find a paid order.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { type SendOptions, sendOnce } from "../../burst/send-once.ts";
 import type { News, NewsFeed, StripeEvent } from "../../environment/dependencies/news-feed.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { lowerCased } from "./attempt-headers.ts";
 import { isDone } from "./caller-request.ts";
 import { paidAfter, returnRequest, type Visit } from "./customer.ts";
-import { EventSender } from "./event-sender.ts";
 
 /** A receiver may call Stripe, which makes further events. This limit ends a loop. */
 export const EVENTS_MAX = 60;
+/** Stripe tries for days. These pauses outlast a short lease on an event. */
+const PAUSES_MS = [0, 100, 400, 1_500];
 const PAID_IDS = /\b(pi|ch|sub|in)_[0-9a-f]{12,}/g;
 
 export class SetupEvents {
   /** Keeps an event from the target, if it returns true. */
   takes: (event: StripeEvent) => boolean = () => false;
-  /** As `EventSender` keeps them. */
-  readonly unwanted = new Set<string>();
+  /** Types that the target refused to the end in their clean order. Waiting for them again would only cost time. */
+  readonly #unwanted = new Set<string>();
   readonly #feed: NewsFeed;
 
   constructor(feed: NewsFeed) {
@@ -58,17 +60,29 @@ export class SetupEvents {
     };
   }
 
+  /** Refused events are delivered again. */
   async #deliver(news: News[], url: URL, options: SendOptions): Promise<void> {
-    const sender = new EventSender([url], options, this.unwanted);
+    const refused = new Map<string, StripeEvent>();
+    const send = async (event: StripeEvent): Promise<void> => {
+      const outcome = await sendOnce(url, event.request(), options);
+      if (outcome.kind === "responded" && outcome.status < 300) refused.delete(event.id);
+      else refused.set(event.id, event);
+    };
     let [sent, isClean] = [0, true];
     for (let next = news.shift(); next !== undefined && sent < EVENTS_MAX; next = news.shift()) {
       for (const event of next.events) {
         sent += 1;
         if (this.takes(event)) isClean = false;
-        else await sender.send(event);
+        else await send(event);
       }
     }
-    await sender.sendRefused(isClean);
+    for (const ms of PAUSES_MS) {
+      const due = [...refused.values()].filter(({ type }) => !this.#unwanted.has(type));
+      if (due.length === 0) break;
+      await sleep(ms, undefined, { signal: options.signal });
+      for (const event of due) await send(event);
+    }
+    if (isClean) for (const { type } of refused.values()) this.#unwanted.add(type);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Finds the PostgreSQL binaries for this platform, and the user that can run them. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { access, chmod, chown, cp, readdir, readFile, rm, stat, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
@@ -93,22 +93,15 @@ function placeIn(native: string, path: string): string {
 }
 
 async function link(source: string, target: string): Promise<void> {
-  if (await isThere(target)) return;
+  if (existsSync(target)) return;
   // A broken link may have the same name.
   await rm(target, { force: true });
   try {
     await symlink(relative(dirname(target), source), target);
   } catch (error) {
     // Another environment may have created the link meanwhile.
-    if (!(await isThere(target))) throw error;
+    if (!existsSync(target)) throw error;
   }
-}
-
-async function isThere(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Can other users reach the folder, and read and run the files in it? */
