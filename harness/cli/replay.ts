@@ -75,7 +75,7 @@ function headOf(replay: RecordedViolation): string {
 
 function playedIn({ recipe, violation: { order, sequence, route }, scenario, ofRecipe }: RecordedViolation): string {
   if (route)
-    return `${ofRecipe ? "this trial on a new recording. If it never fails, then " : ""}all trials of ${route.name}`;
+    return `${ofRecipe ? "this trial on a new recording. If it never fails, Idemproof plays " : ""}all trials of ${route.name}`;
   if (ofRecipe !== undefined)
     return `the recipe with a new object: ${ofRecipe.words.join(", ")}. If it never fails, the whole scenario ${scenario.id} runs too`;
   if (order !== undefined) return `the same interleaving with a new key: ${interleavingTitle(order)}`;

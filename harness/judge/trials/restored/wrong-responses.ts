@@ -80,7 +80,7 @@ function tooManySuccesses({ group: { restored }, trial }: Comparison, isRight: b
     kind: "extra-effect",
     told: "success",
     work: "surplus",
-    found: "the requests get responses that no order of them gets",
+    found: "more requests succeed than if they come one after another",
     expected: "the successes and refusals of one order",
   };
 }
