@@ -5,6 +5,7 @@ import { ownCommand } from "../api/own-command.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
+import { NEW_VARIABLES } from "./draft-marks.ts";
 import type { InitSource } from "./operations/choices.ts";
 import type { PartialFile } from "./partial.ts";
 import { leftOutOf, problemsOf } from "./proposal/left-out.ts";
@@ -113,7 +114,9 @@ export class Output {
     // Without the last lines of the service, which may hold anything.
     const fix = `FIX: ${cause.headline.replace(/:$/, ": see the terminal")}`;
     const ways = [...cause.blocks.flatMap(({ text }) => text.split("\n")), ...cause.ways].map((line) => line.trim());
-    await this.leaveDraft(given, source, [fix, ...ways, ...source.notes], [], problemsOf(error));
+    // Only the sandbox, the address check, and the database check name such ways.
+    const marks = ways.length > 0 ? [NEW_VARIABLES] : [];
+    await this.leaveDraft(given, source, [fix, ...ways, ...marks, ...source.notes], [], problemsOf(error));
     const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;
     return new Failure(error.code, [message, ...source.notes, next].join("\n  "), facts);
   }

@@ -6,7 +6,6 @@ import type { Failure } from "../../core/fail.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
-import { KEEPS_CALLS_OFF } from "../project/settings/outside-keys.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
@@ -24,7 +23,7 @@ export function forJourneys(service: Service, options: InitOptions): Service {
   const all = [...service.variables, ...providersOf(service, reads, options)].filter(
     ({ name }) => !name.startsWith("IDEMPROOF_") && name !== options.recordVariable,
   );
-  const isCopied = ({ why }: Variable): boolean => why?.startsWith("from ") === true && options.envFile === undefined;
+  const isCopied = (one: Variable): boolean => one.isCopied === true && options.envFile === undefined;
   const variables = all.filter((one) => !(isCopied(one) && one.name in process.env));
   // A saved journey sends the made-up secrets instead of the recorded ones.
   const isTest = options.recordCommand !== undefined;
@@ -52,8 +51,8 @@ function isNeedless(variable: Variable, reads: readonly Read[]): boolean {
 }
 
 /** A secret or a shown address that hides no value of the developer. */
-function isMadeUp({ name, value, why, replaces }: Variable): boolean {
-  if (replaces !== undefined || name in process.env || value.includes("${") || why === KEEPS_CALLS_OFF) return false;
+function isMadeUp({ name, value, keepsCallsOff, replaces }: Variable): boolean {
+  if (replaces !== undefined || name in process.env || value.includes("${") || keepsCallsOff) return false;
   return value.includes(NO_HOST) ? isShownAddress(upperName(name)) : namesSecret(upperName(name));
 }
 

@@ -24,19 +24,22 @@ export class FailedTest extends Failure {
   /** The service responded with an error, so its variables may be the cause. */
   readonly wasRefused: boolean;
   readonly requests: readonly Recorded[];
+  readonly problem: string;
 
-  constructor(problem: string, output: string, requests: readonly Recorded[]) {
+  constructor(problem: string, output: string, requests: readonly Recorded[], advice?: string) {
     const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
     const { status = 0, body = "" } = refused?.reply ?? {};
     const shown = shownResponse(status, withoutEnvironment(body));
+    const before = refused && `Before that, ${lineOf(refused.request)} got ${status}`;
     const lines = [
-      refused ? `${problem}. Before that, ${lineOf(refused.request)} got ${status}` : problem,
+      [problem, before, advice].filter(Boolean).join(". "),
       ...(refused ? [`that response: ${shown}`] : []),
       ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
     ];
     super("not-ready", lines.join("\n  "), { refusal: refused && { status, shown }, log: output });
     this.wasRefused = refused !== undefined;
     this.requests = requests;
+    this.problem = problem;
   }
 }
 

@@ -22,7 +22,7 @@ interface Twice {
 const SAMPLES_MAX = 8;
 /** Without the requests of the setups. */
 export const ONCE_REQUESTS_MAX = SAMPLES_MAX * (2 + KEY_FORMS_MAX) + 2 + KEY_SEARCH_REQUESTS;
-const LACKS_FUNDS = /^402|insufficient|not.enough|balance|funds/i;
+const LACKS_FUNDS = /insufficient|not.enough|balance|funds/i;
 
 /** Null: it names no object, has no effect, or reads a key. */
 export async function tryOnce(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
@@ -132,7 +132,7 @@ function verdictOn(
   const { isRefusal, isSuccess, shown, answer } = seen.repeat.exchange;
   const noun = object.replace(/_id$/, "").replaceAll("_", " ");
   const second = `a second request for one ${noun}`;
-  if (isRefusal && LACKS_FUNDS.test(shown))
+  if (isRefusal && (answer.status === 402 || LACKS_FUNDS.test(shown)))
     return {
       why: `${second} got ${shown}`,
       note: `${second} got ${shown}. A lack of funds would hide a second effect, so let its \`setup\` give enough for several`,

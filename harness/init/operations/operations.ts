@@ -6,6 +6,7 @@ import { routesIn } from "../../detect/source/routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { Dialog } from "../dialog.ts";
+import { withoutAssumedPostgres } from "../draft-marks.ts";
 import { foundWebhooks } from "../guessing/found-webhooks.ts";
 import { scheduledCommands } from "../guessing/scheduled-commands.ts";
 import { SeededFailure, tryWithSeed } from "../guessing/seeded-retry.ts";
@@ -18,7 +19,6 @@ import { isOn, type KeylessOperation } from "../proposal/proposal.ts";
 import { untriedProposal } from "../proposal/propose.ts";
 import { targetText } from "../proposal/target-text.ts";
 import { unseenRoutes, untestedNotes, untestedRoutes } from "../proposal/untested-routes.ts";
-import { ASSUMED_LINE } from "../start/place.ts";
 import { blockNotes } from "../start/sandbox.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGroups } from "../webhooks/groups.ts";
@@ -73,7 +73,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes: shown };
   }
   const isDropped = valueIn(found.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
-  const ownText = isDropped ? output.ownText?.replace(ASSUMED_LINE, "") : output.ownText;
+  const ownText = isDropped ? withoutAssumedPostgres(output.ownText) : output.ownText;
   const operations: ProposedOperation[] = [];
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
   const run = (one: Proposal, sent: number) =>

@@ -68,7 +68,7 @@ export function projectsIn(directory: string): readonly Project[] {
     .filter((path) => /^([^/]+\/){1,2}[^/]+$/.test(path) && MANIFESTS.test(path.replace(/.*\//, "")))
     .map((path) => join(path, ".."));
   // The files at the top of a monorepo do not start the code in its packages.
-  const isHolder = top.stack?.title === "Node.js" && below.length > 0;
+  const isHolder = top.stack?.isPlainNode && below.length > 0;
   if (top.stack !== null && !isHolder) return [top];
   const projects = ranked(
     [...new Set(below)],

@@ -13,6 +13,8 @@ export interface Line<Value = unknown> {
   readonly seen: string;
   /** It is written as a comment, for the user to complete. */
   readonly isOff?: boolean;
+  /** The file does not get it. */
+  readonly isOmitted?: boolean;
 }
 
 export interface ProposedOperation {
@@ -107,6 +109,8 @@ export interface Given {
   readonly place: Written;
   /** Comments for the lines of `place`, by paths such as `start/env/PORT`. */
   readonly reasons?: Readonly<Record<string, string>>;
+  /** The user has set `DATABASE_URL`, so it stays as it is. */
+  readonly isDatabaseUrlGiven?: boolean;
   /** The names of the processes that work beside the replicas. */
   readonly workers?: readonly string[];
   /** From the options, a curl command, or a document. */

@@ -184,9 +184,7 @@ function namedLines(name: string, operation: Operation): readonly string[] {
 }
 
 function operationLines({ sample, command, lines }: Operation): readonly string[] {
-  const said = Object.entries(lines ?? {}).filter(
-    ([, { value, seen }]) => seen !== "not tried" || !isDeepStrictEqual(value, {}),
-  );
+  const said = Object.entries(lines ?? {}).filter(([, line]) => !line.isOmitted);
   return [
     ...(sample.ownSetup === undefined ? [] : below("setup", entries(sample.ownSetup))),
     ...(command === undefined ? below("request", entries(writtenRequest(sample))) : entries({ command })),

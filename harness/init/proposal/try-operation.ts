@@ -121,7 +121,7 @@ async function tryAsItIs(
     lines: {
       success: { value: [...new Set(successes)], seen: "the response to a plain request" },
       ...(job && { pending: job.pending }),
-      outcome: { value: {}, seen: "not tried" },
+      outcome: { value: {}, seen: "not tried", isOmitted: true },
       ...(isDownstream && { downstream: { value: true, seen: "it called the mock processor" } }),
     },
   };

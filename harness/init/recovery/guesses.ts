@@ -10,7 +10,7 @@ import { makingIn } from "../project/databases/scratch-copy.ts";
 import { readmeSqlCommand, sqlFilesCommand } from "../project/databases/sql-files.ts";
 import { ENTERS_COPY } from "../project/settings/edited-copy.ts";
 import { NO_HOST, upperName } from "../project/settings/env-values.ts";
-import { KEEPS_CALLS_OFF, partyOf } from "../project/settings/outside-keys.ts";
+import { partyOf } from "../project/settings/outside-keys.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable } from "../project/settings/variables.ts";
 import { sqlKindOf } from "../project/stacks/stack.ts";
@@ -55,7 +55,7 @@ function withOutsideKeys(failure: Failure, given: Given, { variables }: Service)
   const start = mapIn(given.place, ["start"]);
   const text = outputOf(failure);
   const words = text.toLowerCase().split(/[\W_]+/);
-  const empty = variables.filter(({ name, why }) => why === KEEPS_CALLS_OFF && isProposed(given, ["env", name], ""));
+  const empty = variables.filter(({ name, keepsCallsOff }) => keepsCallsOff && isProposed(given, ["env", name], ""));
   const named = empty.filter(({ name }) => words.includes(partyOf(name)));
   const names = (named.length === 0 && /api.?key/i.test(text) ? empty : named).map(({ name }) => name);
   if (names.length === 0) return [];
@@ -70,7 +70,7 @@ function withoutVariables(failure: Failure, given: Given, service: Service): rea
   const { log = "" } = failure;
   const named = service.variables.filter((one) => namesVariable(log, one.name) && !isShield(one, service));
   return [...new Set([...named, ...quotedVariables(log, service)])]
-    .filter(({ name, value, why }) => why !== KEEPS_CALLS_OFF && isProposed(given, ["env", name], value))
+    .filter(({ name, value, keepsCallsOff }) => !keepsCallsOff && isProposed(given, ["env", name], value))
     .map(({ name }) => {
       const { [name]: _, ...env } = mapIn(start, ["env"]);
       const note = `the service failed with the value that init chose for ${name}, so the file does not set it`;

@@ -28,7 +28,7 @@ function withAddresses({ address }: LikelyFix, given: Given, { variables }: Serv
   const store = address.includes("${mysql") ? "mysql" : "postgres";
   const whole = new RegExp(`^\\$\\{${store}\\}(\\?|$)|\\$\\{${store}\\.host\\}.*\\$\\{${store}\\.database\\}(\\?|$)`);
   const isOurs = (name: string): boolean =>
-    (given.reasons?.[`start/env/${name}`] ?? "given") !== "given" ||
+    (given.reasons?.[`start/env/${name}`] !== undefined && !(name === "DATABASE_URL" && given.isDatabaseUrlGiven)) ||
     isProposed(given, ["env", name], variables.find((one) => one.name === name)?.value);
   const names = Object.keys(env).filter((name) => whole.test(String(env[name])) && isOurs(name));
   const [driver = ""] = /(?<=\+)\w+(?=:)/.exec(address) ?? [];

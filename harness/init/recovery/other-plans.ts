@@ -144,10 +144,9 @@ function inBuild(given: Given, service: Service): readonly Change[] {
 }
 
 /** Without the PostgreSQL that `init` offers in case the service uses one, if the settings now name its true store. */
-function withoutOffer(start: Written, { reasons }: Given, { variables }: Service): Written {
+function withoutOffer(start: Written, { isDatabaseUrlGiven }: Given, { variables }: Service): Written {
   const { DATABASE_URL: _, ...env } = mapIn(start, ["env"]);
-  const isRead =
-    variables.some(({ name }) => name === "DATABASE_URL") || reasons?.["start/env/DATABASE_URL"] === "given";
+  const isRead = variables.some(({ name }) => name === "DATABASE_URL") || isDatabaseUrlGiven;
   const isLed = /\$\{(postgres|mysql|scratch)/.test(JSON.stringify([env, start["files"]]));
   return isLed && !isRead ? { ...start, env } : start;
 }

@@ -6,6 +6,7 @@ import { kindOf, namesIn } from "../../core/placeholder.ts";
 import type { Written } from "../../detect/sample.ts";
 import { SQL_STORES } from "../../stores/list.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import { ASSUMED_POSTGRES, hasAssumedPostgres } from "../draft-marks.ts";
 import type { InitOptions } from "../options.ts";
 import type { PartialFile } from "../partial.ts";
 import { dependenciesIn, GUESSED_BODY, STRIPE_BY_HOST, standInFor } from "../project/dependencies.ts";
@@ -35,11 +36,8 @@ const REASONS = {
 
 const PARTLY_OPEN = "commands can reach these. Only install can reach your other servers and files";
 const RAISES_LIMIT = "raises the rate limit in a copy, because a run sends many requests";
-const ASSUMED = "an empty database for each run, in case the service uses one";
-/** In a draft, this line is still a guess of `init`, and not the user's. */
-export const ASSUMED_LINE = new RegExp(`^ *DATABASE_URL: .*\\$\\{postgres.* # ${ASSUMED}\\r?\\n`, "m");
 
-export interface Place extends Pick<Given, "place" | "reasons" | "workers"> {
+export interface Place extends Pick<Given, "place" | "reasons" | "workers" | "isDatabaseUrlGiven"> {
   /** `init` added `DATABASE_URL` on its own. */
   readonly isPostgresAssumed?: boolean;
   /** Why the service must not start. */
@@ -84,7 +82,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
   const variables = service.variables.filter(({ name }) => !(name in given));
   const known = { ...Object.fromEntries(variables.map(({ name, value }) => [name, value])), ...given };
   const isProcess = !("compose" in steps);
-  const isDrafted = ASSUMED_LINE.test(partial?.text ?? "") && !namesIn(JSON.stringify(steps)).includes("postgres");
+  const isDrafted = hasAssumedPostgres(partial?.text) && !namesIn(JSON.stringify(steps)).includes("postgres");
   const isPostgresAssumed =
     isDrafted || (isProcess && assumesPostgres(options, partial, service, { ...steps, env: known }));
   const needsPort = isProcess && !namesIn(JSON.stringify([steps, known])).includes("port");
@@ -120,12 +118,13 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
       }),
       ...Object.fromEntries(ofLimit.map((name) => [`start/files/${name}`, RAISES_LIMIT])),
       ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "given" }),
-      ...(isPostgresAssumed && { "start/env/DATABASE_URL": ASSUMED }),
+      ...(isPostgresAssumed && { "start/env/DATABASE_URL": ASSUMED_POSTGRES }),
       ...Object.fromEntries(variables.flatMap(({ name, why }) => (why ? [[`start/env/${name}`, why]] : []))),
       ...Object.fromEntries(invented.map((name) => [`dependencies/${name}`, "a guess: write its real responses"])),
     },
     workers: [...new Set([...service.workers, ...workers.map(([name]) => name)])],
     isPostgresAssumed,
+    isDatabaseUrlGiven: "DATABASE_URL" in given && !isPostgresAssumed,
     problem: service.problem,
   };
 }

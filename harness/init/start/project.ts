@@ -7,6 +7,7 @@ import type { Sample, Written } from "../../detect/sample.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { engine } from "../../environment/containers/testcontainers.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import { expectsNewVariables } from "../draft-marks.ts";
 import type { InitOptions } from "../options.ts";
 import type { PartialFile } from "../partial.ts";
 import { BROKER } from "../project/databases/kafka-broker.ts";
@@ -60,12 +61,7 @@ export async function serviceOf(
   );
   const isComposed = own?.["compose"] !== undefined;
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
-  // To fix such a draft, the user may have changed the code to read another variable.
-  const stack =
-    !isComposed &&
-    /^# (FIX: .*(sandbox|a database of)|the sandbox blocked|the service tried to)/m.test(partial?.text ?? "")
-      ? project.stack
-      : null;
+  const stack = !isComposed && expectsNewVariables(partial?.text) ? project.stack : null;
   const ofRedis = own === null ? redisVariables(project, guard, options) : [];
   const { variables } =
     stack === null ? { variables: [...guard.variables, ...ofRedis] } : startOf(project, stack, envFiles);

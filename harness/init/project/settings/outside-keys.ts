@@ -6,7 +6,7 @@ import { upperName } from "./env-values.ts";
 import { readVariables } from "./read-variables.ts";
 import { isCallingKey, type Variable } from "./variables.ts";
 
-export const KEEPS_CALLS_OFF = "a value could switch on calls to a third party";
+const KEEPS_CALLS_OFF = "a value could switch on calls to a third party";
 
 /** These libraries take an empty variable for a missing one. */
 const IGNORES_EMPTY = /spf13\/viper|env_ignore_empty/;
@@ -23,7 +23,7 @@ export function withEmptyOutsideKeys(
     const party = partyOf(name);
     const isMadeUp = isCallingKey(upperName(name)) && value === TEST_SECRET && !standIns.includes(party);
     const isEmptied = isMadeUp && isOutside(party, files, libraries) && !hasOtherSource(name, files);
-    return isEmptied ? { ...variable, value: "", why: KEEPS_CALLS_OFF } : variable;
+    return isEmptied ? { ...variable, value: "", why: KEEPS_CALLS_OFF, keepsCallsOff: true } : variable;
   });
 }
 

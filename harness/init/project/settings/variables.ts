@@ -17,6 +17,10 @@ export interface Variable {
   readonly why?: string;
   /** The env file whose value must not be used. */
   readonly replaces?: string;
+  /** Its value is that of an env file. */
+  readonly isCopied?: boolean;
+  /** It is the key for a third party, and empty on purpose. */
+  readonly keepsCallsOff?: boolean;
 }
 
 /** Base64 after the prefix, as Standard Webhooks demand. */
@@ -189,5 +193,5 @@ function plainVariable({ name, read, assigned }: Known, loadsEnvFiles: boolean):
   if (assigned === undefined || !isHarmless(upperName(name), assigned.value)) return [];
   const isLoaded = assigned.mayBeLoaded && loadsEnvFiles;
   const hasDefault = read?.fallback !== undefined && !assigned.mayBeLoaded;
-  return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `from ${assigned.file}` }];
+  return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `from ${assigned.file}`, isCopied: true }];
 }

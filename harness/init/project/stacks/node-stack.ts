@@ -88,6 +88,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
   const preloads = Object.keys(hooks).map((name) => `--require \${files}/${name}`);
   return {
     title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
+    isPlainNode: framework === undefined && prisma.length === 0,
     install: chained(
       packages.length > 0 && `test -d node_modules || ${installOf(files)}`,
       prisma.length > 0 && "npx prisma generate",

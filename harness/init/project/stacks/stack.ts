@@ -8,6 +8,8 @@ export type SqlKind = "postgres" | "mysql" | "sqlite";
 export interface Stack {
   /** Such as `FastAPI with Alembic`. */
   readonly title: string;
+  /** A project for Node.js that has no known framework and no Prisma. */
+  readonly isPlainNode?: boolean;
   readonly install?: string | undefined;
   /** The steps of its start script before the last one, unless they build or migrate. */
   readonly preparation?: string | undefined;
