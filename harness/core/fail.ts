@@ -107,6 +107,19 @@ export function withGuess(cause: Failure, guess = ""): Failure {
   return new Failure(cause.code, message, { cause, service: cause.service, guess });
 }
 
+/** For a `catch`. Throws any other error again. */
+export function asFailure(error: unknown): Failure {
+  if (error instanceof Failure) return error;
+  throw error;
+}
+
+/** For the `catch` of a try after which the next one can follow. Throws a bug, and the loss of the service, again. */
+export function asFailedTry(error: unknown): Failure {
+  const failure = asFailure(error);
+  if (failure.code === "target-lost") throw failure;
+  return failure;
+}
+
 export function gotServerError({ refusal }: Failure): boolean {
   return refusal !== undefined && refusal.status >= 500;
 }

@@ -1,5 +1,6 @@
 /** A request that may become an operation of the target file, and the fields of its body. */
 
+import { grouped } from "../core/grouped.ts";
 import { parseJson, pointerTo, stepsOf } from "../core/json.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { BODY_DEPTH_MAX } from "./body-depth.ts";
@@ -113,6 +114,21 @@ export function operationName(pathOrId: string): string {
   const last = parts.filter((part) => /^[a-z]/i.test(part)).at(-1) ?? "request";
   const words = last.replaceAll(/([a-z0-9])([A-Z])/g, "$1 $2").match(/[a-z0-9]+/gi) ?? [];
   return words.join("-").toLowerCase();
+}
+
+/** `order_items` for `/v1/order-items` and for `orderItems`. */
+export function snakeName(pathOrId: string): string {
+  return operationName(pathOrId).replaceAll("-", "_");
+}
+
+/** What a collection or a table holds: `ledger_entry` for `/ledger-entries`. */
+export function thingIn(pathOrId: string): string {
+  return snakeName(pathOrId).replace(/ies$/, "y").replace(/s$/, "");
+}
+
+/** The first of all items whose ids have the same JSON. */
+export function distinct<Item>(items: readonly Item[], idOf: (item: Item) => unknown = (item) => item): Item[] {
+  return [...grouped(items, (item) => JSON.stringify(idOf(item))).values()].map(([first]) => first);
 }
 
 /** A sorted copy, the lowest rank first. Equal ranks keep their order. */

@@ -54,3 +54,10 @@ export async function sendCounted(traffic: Traffic, request: HttpRequest, replic
     `found ${lossInWords(outcome, timeoutMs)} at ${url.origin}, expected the service to run there`,
   );
 }
+
+/** Shows whether a route exists: its body is an empty object. Status 0: there was no response. */
+export async function probeRoute(traffic: Traffic, path: string, method = "POST") {
+  const headers = { "content-type": "application/json" };
+  const outcome = await sendCounted(traffic, { method, path, headers, body: "{}" });
+  return outcome.kind === "responded" ? { status: outcome.status, text: outcome.body.text } : { status: 0, text: "" };
+}

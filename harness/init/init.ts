@@ -30,12 +30,12 @@ import { withStart } from "./operations/trial.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./options.ts";
 import { Output } from "./output.ts";
 import { commandNamesIn } from "./partial.ts";
-import { sqlKindOf } from "./project/stacks/stack.ts";
 import type { Given } from "./proposal/proposal.ts";
 import { givenWrites } from "./recorded.ts";
 import { repositoryNotes } from "./repository.ts";
+import type { Invocation, Session } from "./session.ts";
 import { confirmStart } from "./start/confirmation.ts";
-import { type DatabaseCheck, databaseCheck } from "./start/database-check.ts";
+import { databaseCheck } from "./start/database-check.ts";
 import { checkOrigin, isVacant, withOtherProgram } from "./start/origin.ts";
 import { placeOf } from "./start/place.ts";
 import { type Service, serviceOf } from "./start/project.ts";
@@ -86,12 +86,12 @@ async function initWith(words: readonly string[], options: InitOptions, dialog: 
   const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
   const chosen = service !== null && isPlainInit(given, options) ? await offerJourney(dialog) : null;
   if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, dialog);
-  const session = { options, output, dialog };
+  const invocation = { options, output, dialog };
   const isWanted = service !== null && wantsJourneys(given, options);
-  const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, session) : null;
+  const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, invocation) : null;
   if (typeof journeys === "string")
     process.stderr.write(`${withoutEnvironment(oneLine(`init writes operations, and no journey. ${journeys}`))}\n`);
-  const summary = journeys === null || typeof journeys === "string" ? await init(given, service, session) : journeys;
+  const summary = journeys === null || typeof journeys === "string" ? await init(given, service, invocation) : journeys;
   return { summary, output, isStarted: service !== null };
 }
 
@@ -105,25 +105,15 @@ function basicsOf(partial: Arguments["partial"], { path }: Output): Given {
   };
 }
 
-interface Session {
-  readonly options: InitOptions;
-  readonly output: Output;
-  readonly dialog: Dialog;
-}
-
-async function init(words: Arguments, service: Service | null, session: Session): Promise<Summary> {
-  const { options, output, dialog } = session;
+async function init(words: Arguments, service: Service | null, invocation: Invocation): Promise<Summary> {
+  const { options, output, dialog } = invocation;
   const { partial, payloads, traffic } = words;
   const namesRequest = words.namesRequest && traffic === null;
   const isAsked =
     namesRequest && payloads.length === 0 && !(service !== null && needsSetup(words, options, service.project.files));
   const asked = isAsked ? await initSource(words, options, service !== null, dialog) : NO_SOURCE;
   const { route, origin = asked.origin } = payloads.length > 0 ? webhookRoute(words, options) : {};
-  const {
-    isPostgresAssumed = false,
-    problem,
-    ...place
-  } = placeOf(options, partial, service, origin, output.path) ?? {};
+  const { problem, ...place } = placeOf(options, partial, service, origin, output.path) ?? {};
   const isTried = "place" in place;
   if (!isTried && !namesRequest) throw new Failure("usage", traffic ? NO_PROJECT : `${NO_PROJECT} or --url <url>`);
   if (!isTried && options.database !== undefined)
@@ -142,17 +132,16 @@ async function init(words: Arguments, service: Service | null, session: Session)
     process.stderr.write(`nothing listens at ${origin}, so init starts this project and sends the request to it\n`);
   const isAtOrigin = origin !== null && service === null && !(options.url ?? partial?.value["urls"]);
   if (isAtOrigin && asked.candidates[0]) checkOrigin(given.name, origin, asked.candidates[0].line, options);
-  if (service !== null) await confirmStart(given, service, drafted, { ...session, partial });
-  const files = service?.project.files ?? new ProjectFiles(".");
-  const hasSqlDriver = sqlKindOf(service?.project.stack?.libraries ?? "") !== null;
-  const check = databaseCheck(given, { options, dialog, directory: files.directory, isPostgresAssumed, hasSqlDriver });
-  const started = { drafted, files, check, isTried, isPostgresAssumed };
+  if (service !== null) await confirmStart(given, service, drafted, invocation, partial);
+  const project = service?.project ?? { files: new ProjectFiles("."), stack: null };
+  const check = databaseCheck(given, project, options, dialog);
+  const session = { ...invocation, files: project.files, check, isTried };
   const attempt = (one: Given, from: Arguments) => {
-    if (payloads.length > 0) return initDeliveries(one, payloads, route, { ...session, files, check, isTried });
+    if (payloads.length > 0) return initDeliveries(one, payloads, route, session);
     const source = { words: from, asked: isAsked && from === words ? asked : null };
-    return initRequests(one, { ...started, ...source, notes: [...notes, ...(one.notes ?? [])] }, session);
+    return initRequests(one, { ...source, drafted, notes: [...notes, ...(one.notes ?? [])] }, session);
   };
-  if (service !== null) return withSecondSource(given, words, { ...session, service }, attempt);
+  if (service !== null) return withSecondSource(given, words, service, session, attempt);
   return attempt(given, words).catch((error: unknown) => {
     throw isAtOrigin ? withOtherProgram(error, origin) : error;
   });
@@ -165,20 +154,17 @@ interface Started {
   /** The requests that the user gave. Null: `init` has to find some. */
   readonly asked: InitSource | null;
   readonly notes: readonly string[];
-  readonly files: ProjectFiles;
-  readonly check: DatabaseCheck;
-  readonly isTried: boolean;
-  readonly isPostgresAssumed: boolean;
   /** Only the requests of the user are tried, and all as operations. */
   readonly isPlain?: boolean;
 }
 
-async function initRequests(given: Given, started: Started, { options, output, dialog }: Session): Promise<Summary> {
-  const { words, drafted, asked, notes, files, check, isTried, isPostgresAssumed } = started;
+async function initRequests(given: Given, started: Started, session: Session): Promise<Summary> {
+  const { words, drafted, asked, notes } = started;
+  const { options, output, files, check } = session;
   const isAsked = asked !== null;
   const found = isAsked
     ? asked
-    : await foundSource(given, files, words, { options, dialog, check }).catch(async (error: unknown) => {
+    : await foundSource(given, files, words, session).catch(async (error: unknown) => {
         throw error instanceof Failure
           ? await output.failure(error, given, drafted)
           : await output.interrupted(error, given, drafted);
@@ -189,15 +175,15 @@ async function initRequests(given: Given, started: Started, { options, output, d
   const known = { ...withCaller(given, source, files), keyNames: keyNamesIn(files) };
   const [first, ...others] = withKeyless(source.candidates, files, given);
   if (first === undefined && source.webhooks?.length)
-    return initFoundWebhooks(given, source, { options, output, dialog, files, check, isTried }).catch((error) => {
+    return initFoundWebhooks(given, source, session).catch((error) => {
       // The user's own request may still work as an operation.
       if (!isAsked || !(error instanceof Failure) || error.code !== "usage") throw error;
-      return initRequests(given, { ...started, isPlain: true }, { options, output, dialog });
+      return initRequests(given, { ...started, isPlain: true }, session);
     });
   const readyPaths = [...(source.readyPaths ?? []), ...readyPathsIn(files)];
   if (source.problem !== undefined || first === undefined) {
     if (!words.namesRequest && words.traffic === null && commandNamesIn(given.own).length > 0)
-      return initCommands(known, notes, { options, output, check, readyPaths });
+      return initCommands(known, notes, session, readyPaths);
     const failure = new Failure("usage", source.problem ?? "found no request that writes", { cause: source.cause });
     throw await output.failure(failure, known, source);
   }
@@ -207,12 +193,11 @@ async function initRequests(given: Given, started: Started, { options, output, d
     options,
     readyPaths,
     webhookPaths: hooks,
-    isPostgresAssumed,
     isInstalled: !isAsked,
     files,
     check,
   };
-  return initOperations(trial, source, { output, dialog, files, isTried }).catch(async (error: unknown) => {
+  return initOperations(trial, source, session).catch(async (error: unknown) => {
     throw await output.interrupted(error, known, source);
   });
 }

@@ -1,6 +1,6 @@
 /** A recording may name several services of one project. The one that `init` has started shows which host it was. */
 import { randomUUID } from "node:crypto";
-import { sendCounted, type Traffic } from "../detect/traffic.ts";
+import { probeRoute, type Traffic } from "../detect/traffic.ts";
 import { type OwnRequests, ownRequests } from "../journeys/own-requests.ts";
 import type { Recorded } from "../journeys/recorded.ts";
 
@@ -19,7 +19,7 @@ export async function servedRequests(
   const own = await statusesOf(traffic, likeliest.requests);
   if (own.some((status) => status !== 404)) return likeliest;
   // Some services refuse a caller before they look at the path.
-  const unknown = [0, 404, 405, await statusOf(traffic, "POST", `/${randomUUID()}`)];
+  const unknown = [0, 404, 405, (await probeRoute(traffic, `/${randomUUID()}`)).status];
   for (let tries = 1; tries < HOSTS_MAX && left.length > 0; tries += 1) {
     const { host, requests } = ownRequests(left, isInCode);
     if ((await statusesOf(traffic, requests)).some((status) => !unknown.includes(status))) {
@@ -41,14 +41,9 @@ async function statusesOf(traffic: Traffic, requests: readonly Recorded[]): Prom
   const statuses: number[] = [];
   for (const line of [...new Set(lines)].slice(0, ROUTES_MAX)) {
     const [method = "", path = ""] = line.split(/ (.*)/s);
-    statuses.push(await statusOf(traffic, method, path.replaceAll(/\$?\{+[^}]*\}+|[^!-~]/g, "1")));
-    if (![404, 405].includes(statuses.at(-1) ?? 0)) break;
+    const { status } = await probeRoute(traffic, path.replaceAll(/\$?\{+[^}]*\}+|[^!-~]/g, "1"), method);
+    statuses.push(status);
+    if (![404, 405].includes(status)) break;
   }
   return statuses;
-}
-
-async function statusOf(traffic: Traffic, method: string, path: string): Promise<number> {
-  const headers = { "content-type": "application/json" };
-  const outcome = await sendCounted(traffic, { method, path, headers, body: "{}" });
-  return outcome.kind === "responded" ? outcome.status : 0;
 }

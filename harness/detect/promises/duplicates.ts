@@ -2,6 +2,7 @@
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import { retrySignalOf, USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
 import type { Exchange } from "../client.ts";
+import { distinct } from "../sample.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 import { isRefusedAlike } from "./refused-alike.ts";
 
@@ -75,7 +76,7 @@ function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchang
   );
   return {
     ...answered("inFlight.answers", conflicts, `a duplicate at the same moment: ${conflict.shown}`),
-    value: [...new Map(patterns.map((one) => [JSON.stringify(one), one])).values()],
+    value: distinct(patterns),
   };
 }
 

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import { type Client, type Exchange, refusalOf } from "../client.ts";
 import { Identity } from "../identity.ts";
+import { distinct } from "../sample.ts";
 import { ofDuplicates } from "./duplicates.ts";
 import { ofKeys } from "./keys.ts";
 import { type Observation, type PromiseName, UNSEEN, unseen } from "./observation.ts";
@@ -98,10 +99,6 @@ function keptByAll(all: SamePromise): Observation {
   if (values.every(Array.isArray)) return { promise, value: distinct(values.flat()), seen };
   const lengths = values.filter((value) => typeof value === "number");
   return harm ?? (lengths.length > 0 ? { promise, value: Math.min(...lengths), seen } : unseen(promise, seen));
-}
-
-function distinct(values: readonly unknown[]): readonly unknown[] {
-  return [...new Map(values.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 /** The contract of a file with the operations that were observed. */

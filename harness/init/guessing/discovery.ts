@@ -87,8 +87,8 @@ export async function discovered(
     const refusalOf = (caller: Written) => learnRequests(traffic, { ...known, caller }, found.root, hints);
     const refusal = await refusalOf(known.caller);
     if (refusal === null || hasCallers || users !== null) return { ...found, users, caller: null };
-    for (const caller of documentedCallers(documented))
-      if ((await refusalOf(caller)) === null) return { ...found, users, caller };
+    const ofReadme = documentedCaller(documented);
+    if (ofReadme && (await refusalOf(ofReadme)) === null) return { ...found, users, caller: ofReadme };
     // A document says which credentials it wants, so the question about them comes later.
     const caller = described ? null : await dialog.caller(withoutEnvironment(refusal), undefined);
     if (caller !== null) await refusalOf(caller);
@@ -97,12 +97,10 @@ export async function discovered(
 }
 
 /** The credentials for a local service that a README shows. */
-function documentedCallers(documented: readonly Documented[]): readonly Written[] {
+function documentedCaller(documented: readonly Documented[]): Written | undefined {
   const all = documented.map(({ headers }) => Object.entries(headers).filter(([name]) => isCredentialHeader(name)));
-  return all
-    .filter((one) => one.length > 0)
-    .slice(0, 1)
-    .map((one) => ({ headers: Object.fromEntries(one) }));
+  const first = all.find((one) => one.length > 0);
+  return first && { headers: Object.fromEntries(first) };
 }
 
 /** A generated document often has no fields, because the code lacks the annotations. */

@@ -1,6 +1,6 @@
 /** Writes the routes in the code of a service as an OpenAPI document, with guessed bodies. */
 import { isKeyField } from "../../detect/key-place.ts";
-import type { Written } from "../../detect/sample.ts";
+import { distinct, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Route } from "../../detect/source/routes.ts";
 import { bodyIn } from "./body-fields.ts";
@@ -11,7 +11,7 @@ const FORM = "application/x-www-form-urlencoded";
 
 /** Of two routes with one path, the first counts. */
 export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
-  const distinct = routes.filter(({ path }, index) => routes.findIndex((one) => one.path === path) === index);
+  const firsts = distinct(routes, ({ path }) => path);
   // A class that stores the key may also be that of the body.
   const isInBody = ([name]: readonly [string, unknown]): boolean => !isKeyField(name) || !readsKeyHeader(files);
   const bodyOf = (route: Route): Written => Object.fromEntries(Object.entries(bodyIn(files, route)).filter(isInBody));
@@ -20,7 +20,7 @@ export function documentOf(files: ProjectFiles, routes: readonly Route[]): Writt
     hasOnlyForms || /^(?:(?!\n@|json)[\s\S])*\brequest\.(form|POST)\b/.test(route.code) ? FORM : JSON_TYPE;
   return {
     openapi: "3.0.3",
-    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyOf(one), typeOf(one))])),
+    paths: Object.fromEntries(firsts.map((one) => [one.path, postWith(bodyOf(one), typeOf(one))])),
   };
 }
 

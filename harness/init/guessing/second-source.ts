@@ -1,18 +1,18 @@
 /** A collection or a curl line is often older than its service. If none of its requests works, `init` tries another way. */
 import { readFile } from "node:fs/promises";
-import { Failure, withGuess } from "../../core/fail.ts";
+import { asFailure, Failure, withGuess } from "../../core/fail.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";
 import { isCurl } from "../../detect/curl/words.ts";
 import { recorded } from "../../journeys/recorded.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";
-import type { Output } from "../output.ts";
 import { NoneAccepted } from "../proposal/left-out.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { givenWrites } from "../recorded.ts";
 import { causesOf } from "../recovery/lead.ts";
 import { withObservation } from "../recovery/observation.ts";
+import type { Invocation } from "../session.ts";
 import type { Service } from "../start/project.ts";
 
 interface Source {
@@ -20,17 +20,12 @@ interface Source {
   readonly words: Arguments;
 }
 
-interface Session {
-  readonly service: Service;
-  readonly options: InitOptions;
-  readonly output: Output;
-}
-
 /** If the second source fails too, the failure and the draft are those of the first. */
 export async function withSecondSource<Result>(
   first: Given,
   words: Arguments,
-  { service, options, output }: Session,
+  service: Service,
+  { options, output }: Invocation,
   attempt: (given: Given, words: Arguments) => Promise<Result>,
 ): Promise<Result> {
   const starts = new Map<unknown, Given>();
@@ -47,13 +42,13 @@ export async function withSecondSource<Result>(
         }),
       writes,
     );
-  } catch (failure) {
+  } catch (error) {
+    const failure = asFailure(error);
     const base = starts.get(failure) ?? first;
     // The second source may sign up a user, who is better than a token that `init` has made up.
     const { authorization, ...headers } = base.headers ?? {};
-    const source =
-      failure instanceof Failure ? secondSource(failure, words, options, authorization !== undefined) : null;
-    if (!(failure instanceof Failure) || source === null) throw failure;
+    const source = secondSource(failure, words, options, authorization !== undefined);
+    if (source === null) throw failure;
     const draft = await readFile(output.path, "utf8");
     const note = withoutEnvironment(`${withGuess(failure).headline}. So init ${source.title}`);
     process.stderr.write(`${note}\n`);

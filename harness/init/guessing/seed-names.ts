@@ -1,6 +1,6 @@
 /** Finds the rows that the fields of a request name: `from_account_id` names one of `accounts`. */
 
-import { operationName } from "../../detect/sample.ts";
+import { snakeName, thingIn } from "../../detect/sample.ts";
 import { bare } from "../../stores/written-row.ts";
 import type { Column } from "./seed-columns.ts";
 
@@ -15,7 +15,7 @@ export const NUMERIC = /^(big|small|tiny|medium)?int(?!erval)|numeric|decimal|re
 
 /** `createdAt` and `"Created-At"` become `created_at`. */
 export function plainName(name: string): string {
-  return operationName(bare(name)).replaceAll("-", "_");
+  return snakeName(bare(name));
 }
 
 export function isFunds({ name, type }: Column): boolean {
@@ -38,8 +38,8 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
   const hasFunds = (table: string): boolean => columns.some((one) => one.table === table && isFunds(one));
   const holders = tables.filter((table) => SIDE.test(whole) && isOfHolders(table));
   const [called] = [
-    ...tables.filter((table) => thingIn(table) === stem),
-    ...tables.filter((table) => stem !== "" && thingIn(table).endsWith(`_${stem}`)),
+    ...tables.filter((table) => thingIn(bare(table)) === stem),
+    ...tables.filter((table) => stem !== "" && thingIn(bare(table)).endsWith(`_${stem}`)),
     ...holders.filter(hasFunds),
     ...holders,
   ];
@@ -67,13 +67,13 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
 
 /** The columns that hold values of this key, by a foreign key or by their name. */
 export function childrenOf(key: Column, columns: readonly Column[]): readonly Column[] {
-  const name = `${thingIn(key.table)}_${plainName(key.name)}`;
+  const name = `${thingIn(bare(key.table))}_${plainName(key.name)}`;
   return columns.filter((one) => one !== key && (parentOf(one, columns) === key || plainName(one.name) === name));
 }
 
 /** Such as that of users: each of its rows owns other rows. */
 export function isOfHolders(table: string): boolean {
-  return HOLDER.test(thingIn(table));
+  return HOLDER.test(thingIn(bare(table)));
 }
 
 /** A table of transfers or of keys also has amounts and the ids of accounts. It is no table of funds. */
@@ -81,11 +81,7 @@ export function isOfRequests(table: string, columns: readonly Column[]): boolean
   return (
     columns.some((one) => one.table === table && /idempoten|request_(id|key)/.test(plainName(one.name))) ||
     /(^|_)(transaction|transfer|payment|order|entry|ledger|line|log|event|history|reservation|movement|(order|cart)_item)$/.test(
-      thingIn(table),
+      thingIn(bare(table)),
     )
   );
-}
-
-function thingIn(table: string): string {
-  return plainName(table).replace(/ies$/, "y").replace(/s$/, "");
 }

@@ -1,5 +1,5 @@
 /** Tries refused operations a second time, with a `start.seed` that creates the rows that they name. */
-import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
+import { asFailure, Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { type Findings, type Trial, tryAtService, withStart } from "../operations/trial.ts";
@@ -46,16 +46,16 @@ export async function tryWithSeed(trial: Trial): Promise<Findings> {
 
 async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
   let seed = null as Seed | null;
-  const first = await outcomeOf({
+  const first = await tryAtService({
     ...trial,
     async onRefused(refused, { database, on }) {
       seed = await seedFor(refused, database, on).catch(noSeed);
     },
-  });
+  }).catch(asFailure);
   if (seed === null) return first;
   process.stderr.write("the service refused a request, so init tries again with the rows that it names\n");
   const seeded = withSeed(trial, seed);
-  const second = await outcomeOf({ ...seeded, isInstalled: true, onStarted: undefined });
+  const second = await tryAtService({ ...seeded, isInstalled: true, onStarted: undefined }).catch(asFailure);
   const countOf = (one: Findings | Failure): number =>
     one instanceof Failure ? -1 : one.proposal.operations.length + one.proposal.keyless.filter(isOn).length;
   if (!(second instanceof Failure)) return countOf(second) > countOf(first) ? withNote(second, SEEDED) : first;
@@ -82,13 +82,6 @@ function withNote(found: Findings, note: string): Findings {
 function withClientNote(found: Findings, { log = "" }: Failure, aim: string): Findings {
   const [, client] = /\b(psql|mysql|python3): (?:command )?not found/.exec(log) ?? [];
   return client ? withNote(found, `init found no ${client} to ${aim}: install it, and run init again`) : found;
-}
-
-function outcomeOf(trial: Trial): Promise<Findings | Failure> {
-  return tryAtService(trial).catch((error: unknown) => {
-    if (error instanceof Failure) return error;
-    throw error;
-  });
 }
 
 function accepted(outcome: Findings | Failure): Findings {

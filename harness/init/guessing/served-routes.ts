@@ -2,7 +2,7 @@
 
 import { ranked } from "../../detect/sample.ts";
 import type { Route } from "../../detect/source/routes.ts";
-import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import { probeRoute, type Traffic } from "../../detect/traffic.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 
 const ROUTES_MAX = 40;
@@ -14,10 +14,7 @@ export async function servedRoutes(traffic: Traffic, routes: readonly Route[]): 
   const responseAt = async (route: string): Promise<string> => {
     const path = route.replaceAll(/\{\w*\}/g, "1");
     if (!responses.has(path)) {
-      const headers = { "content-type": "application/json" };
-      const outcome = await sendCounted(traffic, { method: "POST", path, headers, body: "{}" });
-      const text = outcome.kind === "responded" ? outcome.body.text : "";
-      const status = outcome.kind === "responded" ? outcome.status : 0;
+      const { status, text } = await probeRoute(traffic, path);
       responses.set(path, `${status} ${text.replaceAll(path.slice(1), "").replaceAll(/\d/g, "")}`);
     }
     return responses.get(path) ?? "";

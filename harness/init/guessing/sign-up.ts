@@ -1,11 +1,16 @@
 /** A service that `init` starts has no users. If anybody may sign up, `init` does so, and proposes the same for each run. */
 import { shellWord } from "../../core/shell-word.ts";
 import { leavesIn, nameAt, ranked, type Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { routesIn } from "../../detect/source/routes.ts";
 import { TEST_PASSWORD } from "../../detect/test-values.ts";
 import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import { type Recorded, recorded } from "../../journeys/recorded.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
+import { formText } from "../../model/target/payload-form.ts";
 import { type AccountRequest, loginRequest, signUpRequest } from "../openapi/accounts.ts";
-import type { Write } from "../openapi/operations.ts";
+import { type Write, writesOf } from "../openapi/operations.ts";
+import { documentOf } from "./route-document.ts";
 
 export interface SignedUp {
   /** For `start.seed`. */
@@ -14,7 +19,7 @@ export interface SignedUp {
 }
 
 /** The second one lets a run check that callers do not share keys. */
-const USERS = ["alice", "bob"];
+const USERS = ["alice", "bob"] as const;
 const TOKEN = /^(access_?token|token|jwt|access|auth_?token|id_?token)$/i;
 
 /** Null: the service has no such operations, or refuses them. */
@@ -22,24 +27,38 @@ export async function signedUp(traffic: Traffic, writes: readonly Write[]): Prom
   const commands: string[] = [];
   const callers: Record<string, Written> = {};
   for (const user of USERS) {
-    const account = { user, email: `${user}@example.com`, password: TEST_PASSWORD };
-    const signUp = signUpRequest(writes, account);
+    const { signUp, logins } = accountRequests(writes, user);
     if (signUp === undefined || (await send(traffic, signUp)) === null) return null;
-    // Many services want the e-mail address as the name.
-    const logins = [account, { ...account, user: account.email }].flatMap((one) => loginRequest(writes, one) ?? []);
     const login = await workingLogin(traffic, logins);
     if (login === null) return null;
-    const { type, text } = contentOf(signUp);
-    commands.push(signUpCommand({ path: signUp.path, headers: { "content-type": type }, body: text }));
+    commands.push(signUpCommand(httpRequestOf(signUp)));
     callers[user] = { login };
   }
   return { seed: commands.join(" &&\n"), callers };
+}
+
+/**
+ * A browser's recording often begins after the registration, or after the login. The service's own routes then give both.
+ * `served`: the OpenAPI document of the service, if it has one.
+ */
+export function signUpsIn(files: ProjectFiles, served: Written | undefined): readonly Recorded[] {
+  const writes = [served ?? {}, documentOf(files, routesIn(files))].flatMap((root) => writesOf(root));
+  const { signUp, logins } = accountRequests(writes, USERS[0]);
+  const requests = signUp === undefined ? [] : [signUp, ...logins].map(httpRequestOf);
+  return requests.map(({ method, path, body }) => recorded({ method, url: path, headers: [], body }));
 }
 
 /** A POST as a line of `start.seed`. */
 export function signUpCommand({ path, headers, body }: Omit<HttpRequest, "method">): string {
   const options = Object.entries(headers).flatMap(([name, value]) => ["-H", shellWord(`${name}: ${value}`)]);
   return `curl -fsS http://127.0.0.1:\${port}${shellWord(path)} ${options.join(" ")} -d ${shellWord(body)}`;
+}
+
+function accountRequests(writes: readonly Write[], user: string) {
+  const account = { user, email: `${user}@example.com`, password: TEST_PASSWORD };
+  // Many services want the e-mail address as the name.
+  const logins = [account, { ...account, user: account.email }].flatMap((one) => loginRequest(writes, one) ?? []);
+  return { signUp: signUpRequest(writes, account), logins };
 }
 
 async function workingLogin(traffic: Traffic, requests: readonly AccountRequest[]): Promise<Written | null> {
@@ -53,18 +72,12 @@ async function workingLogin(traffic: Traffic, requests: readonly AccountRequest[
 
 /** The body of a success. */
 async function send(traffic: Traffic, request: AccountRequest): Promise<string | null> {
-  const { type, text } = contentOf(request);
-  const outcome = await sendCounted(traffic, {
-    method: "POST",
-    path: request.path,
-    headers: { "content-type": type },
-    body: text,
-  });
+  const outcome = await sendCounted(traffic, httpRequestOf(request));
   return outcome.kind === "responded" && outcome.status < 300 ? outcome.body.text : null;
 }
 
-function contentOf({ body, form }: AccountRequest): { readonly type: string; readonly text: string } {
-  if (form === undefined) return { type: "application/json", text: JSON.stringify(body) };
-  const fields = Object.entries(form).map(([name, value]): [string, string] => [name, String(value)]);
-  return { type: "application/x-www-form-urlencoded", text: new URLSearchParams(fields).toString() };
+function httpRequestOf({ path, body, form }: AccountRequest): HttpRequest {
+  const type = form ? "application/x-www-form-urlencoded" : "application/json";
+  const text = form ? formText(JSON.stringify(form)) : JSON.stringify(body);
+  return { method: "POST", path, headers: { "content-type": type }, body: text };
 }

@@ -1,6 +1,6 @@
 /** A receiver may ask its provider for the state of an object. These are the responses to try at the mock. */
 
-import { ranked } from "../../detect/sample.ts";
+import { distinct, ranked } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { GUESSED_BODY } from "../project/dependencies.ts";
 import { documentedResponse } from "./documented-responses.ts";
@@ -21,5 +21,5 @@ export function lookupResponses(files: ProjectFiles, route: string, path: string
     [field]: word,
   }));
   const all = [documentedResponse(files, route), ...guesses].filter((one) => one !== undefined);
-  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()].slice(0, RESPONSES_MAX);
+  return distinct(all).slice(0, RESPONSES_MAX);
 }

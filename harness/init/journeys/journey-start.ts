@@ -1,17 +1,16 @@
 /** Finds a start of the service with which its journeys pass. */
 import { Failure } from "../../core/fail.ts";
 import type { Arguments } from "../arguments.ts";
-import type { Dialog } from "../dialog.ts";
-import { sqlKindOf } from "../project/stacks/stack.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { withObservation } from "../recovery/observation.ts";
+import type { Invocation } from "../session.ts";
 import { confirmStart } from "../start/confirmation.ts";
 import { databaseCheck } from "../start/database-check.ts";
 import { placeOf } from "../start/place.ts";
 import type { Service } from "../start/project.ts";
 import type { Summary } from "../summary.ts";
 import { forJourneys } from "./journey-variables.ts";
-import { initJourneys, type JourneySession } from "./journeys.ts";
+import { initJourneys } from "./journeys.ts";
 import { hasForeignStore, isByHand, journeysOf } from "./wanted-journeys.ts";
 
 /** A text says why only operations can test this. */
@@ -19,21 +18,20 @@ export async function withJourneys(
   basics: Given,
   { partial, traffic }: Arguments,
   found: Service,
-  { options, output, dialog }: Pick<JourneySession, "options" | "output"> & { readonly dialog: Dialog },
+  invocation: Invocation,
 ): Promise<Summary | string> {
+  const { options, output, dialog } = invocation;
   const service = forJourneys(found, options);
-  const { isPostgresAssumed = false, problem, ...place } = placeOf(options, partial, service, null, output.path) ?? {};
+  const { problem, ...place } = placeOf(options, partial, service, null, output.path) ?? {};
   const plain = { ...basics, ...place };
   if (partial?.value["journeys"] === undefined && hasForeignStore(plain, options))
     return "A run cannot restore every store of this service";
   const given = { ...plain, journeys: journeysOf(plain, options) };
   const drafted = { candidates: [], caller: given.caller, origin: null, notes: service.notes };
   if (problem !== undefined) throw await output.failure(new Failure("usage", problem), given, drafted);
-  await confirmStart(given, service, drafted, { options, output, dialog, partial });
-  const { files, stack } = service.project;
-  const hasSqlDriver = sqlKindOf(stack?.libraries ?? "") !== null;
-  const check = databaseCheck(given, { options, dialog, directory: files.directory, isPostgresAssumed, hasSqlDriver });
-  const session = { options, output, files, check, isPostgresAssumed };
+  await confirmStart(given, service, drafted, invocation, partial);
+  const check = databaseCheck(given, service.project, options, dialog);
+  const session = { ...invocation, files: service.project.files, check, isTried: true };
   const attempt = async (one: Given): Promise<Summary | string> => {
     const notes = [...service.notes, ...(one.notes ?? [])];
     if (traffic === null || !(isByHand(options) || traffic.saved.requests.length > 0))

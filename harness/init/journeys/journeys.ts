@@ -1,7 +1,6 @@
 /** Writes a target file with journeys, after each of their tests has passed once, and then their snapshots. */
 
 import { Failure } from "../../core/fail.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { readyPathsIn } from "../../detect/source/routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
@@ -11,28 +10,17 @@ import { firstLook } from "../../terminal/first-look.ts";
 import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";
-import type { InitOptions } from "../options.ts";
-import type { Output } from "../output.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { readyRequest } from "../proposal/ready.ts";
 import { journeysText } from "../proposal/target-text.ts";
+import type { Session } from "../session.ts";
 import { hasTables, lookedDatabase } from "../start/database.ts";
-import type { DatabaseCheck } from "../start/database-check.ts";
 import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
 import { runTest } from "./test-run.ts";
-
-export interface JourneySession {
-  readonly options: InitOptions;
-  readonly output: Output;
-  readonly files: ProjectFiles;
-  readonly check: DatabaseCheck;
-  /** `init` added `DATABASE_URL` on its own. */
-  readonly isPostgresAssumed: boolean;
-}
 
 interface Proof {
   readonly given: Given;
@@ -46,7 +34,7 @@ interface Proof {
 export async function initJourneys(
   first: Given,
   known: readonly string[],
-  session: JourneySession,
+  session: Session,
   untested: readonly string[] = [],
 ): Promise<Summary> {
   const { output } = session;
@@ -71,7 +59,7 @@ export async function initJourneys(
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
 }
 
-async function proved(given: Given, name: string, session: JourneySession): Promise<Proof> {
+async function proved(given: Given, name: string, session: Session): Promise<Proof> {
   const { files } = session;
   const { alone, environment } = singleStart(given, session);
   const target = journeyTarget(alone);
@@ -102,13 +90,13 @@ async function proved(given: Given, name: string, session: JourneySession): Prom
 async function withDatabase(
   given: Given,
   started: { readonly running: RunningTarget; readonly sinceMs: number; readonly signal: AbortSignal },
-  { options, isPostgresAssumed }: JourneySession,
+  { options }: Session,
 ): Promise<Pick<Proof, "given" | "on">> {
   const looked = await lookedDatabase(options, { given, ...started });
   if (looked === null) return { given };
   await using _ = looked.database;
   const isFile = looked.on.startsWith("sqlite");
   const { DATABASE_URL: __, ...env } = mapIn(given.place, ["start", "env"]);
-  const isUnused = isPostgresAssumed && (isFile || !(await hasTables(looked)));
+  const isUnused = given.isPostgresAssumed && (isFile || !(await hasTables(looked)));
   return { given: isUnused ? withStart(given, { env }) : given, ...(isFile && { on: looked.on }) };
 }

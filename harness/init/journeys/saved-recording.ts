@@ -18,10 +18,11 @@ import type { Given } from "../proposal/proposal.ts";
 import { comment, entries } from "../proposal/yaml-lines.ts";
 import { record } from "../record.ts";
 import { causesOf, changed } from "../recovery/lead.ts";
+import type { Session } from "../session.ts";
 import { singleStart } from "../start/single-start.ts";
 import type { Summary } from "../summary.ts";
 import { isInCode } from "../templates/traffic.ts";
-import { initJourneys, type JourneySession } from "./journeys.ts";
+import { initJourneys } from "./journeys.ts";
 import { signingSecrets } from "./signing-secrets.ts";
 import { FailedTest } from "./test-run.ts";
 import { freeName, isByHand } from "./wanted-journeys.ts";
@@ -36,7 +37,7 @@ export async function initRecording(
   first: Given,
   traffic: GivenTraffic,
   known: readonly string[],
-  session: JourneySession,
+  session: Session,
 ): Promise<Summary | string> {
   const { options, output } = session;
   const { steps, failed, refused, variables } = await linked(first, traffic, session).catch(async (error: unknown) => {
@@ -79,7 +80,7 @@ export async function initRecording(
 }
 
 /** Linking has a start of its own, because it needs a fresh database. */
-async function linked(given: Given, traffic: GivenTraffic, session: JourneySession): Promise<LinkedJourney> {
+async function linked(given: Given, traffic: GivenTraffic, session: Session): Promise<LinkedJourney> {
   const { options, files } = session;
   const { alone, environment } = singleStart(given, session);
   const targetOf = (one: Given) => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });

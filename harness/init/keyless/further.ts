@@ -4,9 +4,10 @@ import {
   type Candidate,
   leavesIn,
   nameAt,
-  operationName,
   ranked,
   type Sample,
+  snakeName,
+  thingIn,
   type Written,
 } from "../../detect/sample.ts";
 import { OPERATION } from "../proposal/spots.ts";
@@ -80,9 +81,9 @@ function collectionOf({ sample: { method, path } }: Maker): readonly string[] {
 }
 
 function nounOf(maker: Maker): string {
-  return operationName(collectionOf(maker).join("/")).replace(/ies$/, "y").replace(/s$/, "").replaceAll("-", "_");
+  return thingIn(collectionOf(maker).join("/"));
 }
 
 function isIdOf(noun: string, field: string): boolean {
-  return operationName(field).replaceAll("-", "_") === `${noun}_id`;
+  return snakeName(field) === `${noun}_id`;
 }

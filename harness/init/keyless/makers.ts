@@ -36,9 +36,9 @@ export function stepsOf({ sample: given, key }: Maker, name: string, more: Writt
 }
 
 /** A key in the body is often the name of the object, so the marker there ties its rows and calls to the trial. */
-function withNewKey(sample: Sample, key: KeyPlace | undefined): Sample {
+export function withNewKey(sample: Sample, key: KeyPlace | undefined, inBody = "${operation}"): Sample {
   if (key === undefined || "path" in key) return sample;
   if ("header" in key)
     return { ...sample, headers: { ...sample.headers, [key.header]: key.quoted ? '"${key}"' : "${key}" } };
-  return isMap(parseJson(sample.body)) ? { ...sample, body: withValue(sample.body, key.body, "${operation}") } : sample;
+  return isMap(parseJson(sample.body)) ? { ...sample, body: withValue(sample.body, key.body, inBody) } : sample;
 }

@@ -1,17 +1,17 @@
 /** Finds out whether a route that names an object takes no key, and what a second request for that object does. */
 import { randomUUID } from "node:crypto";
-import { Failure } from "../../core/fail.ts";
+import { asFailedTry, Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";
 import { isAction, stateAfter } from "../../detect/route-words.ts";
-import { type Candidate, leavesIn, REDIRECTS, ranked, type Sample } from "../../detect/sample.ts";
+import { type Candidate, distinct, leavesIn, REDIRECTS, ranked, type Sample } from "../../detect/sample.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
 import { issuedKeysOf } from "../proposal/issued-key.ts";
 import { contentOf } from "../proposal/key-need.ts";
 import { KEY_SEARCH_REQUESTS } from "../proposal/key-search.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
-import { distinct, formsOf, withOwnSteps } from "./setups.ts";
+import { formsOf, withOwnSteps } from "./setups.ts";
 import { amountOf, type Watched, watched } from "./watch.ts";
 
 interface Twice {
@@ -62,13 +62,11 @@ async function accepted(explored: Explored, candidate: Candidate): Promise<Draft
   if (first === undefined) return null;
   const own = { success: REDIRECTS, ...candidate.own };
   const tried = { ...candidate, own, samples: [first, ...others] as const };
-  try {
-    return await acceptedDraft(explored.traffic, explored.given, tried, keyFormsAt(candidate.key));
-  } catch (error) {
-    // The trial with a key meets the same failure, and reports it.
-    if (error instanceof Failure && error.code !== "target-lost") return null;
-    throw error;
-  }
+  const draft = await acceptedDraft(explored.traffic, explored.given, tried, keyFormsAt(candidate.key)).catch(
+    asFailedTry,
+  );
+  // The trial with a key meets the same failure, and reports it.
+  return draft instanceof Failure ? null : draft;
 }
 
 function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly Sample[] {

@@ -1,13 +1,13 @@
 /** Finds the request that gives a scheduled route something to do. */
 import { randomUUID } from "node:crypto";
-import { Failure } from "../../core/fail.ts";
-import { Client } from "../../detect/client.ts";
-import type { Candidate, Sample, Written } from "../../detect/sample.ts";
+import { asFailedTry, Failure } from "../../core/fail.ts";
+import type { Client } from "../../detect/client.ts";
+import { type Candidate, distinct, type Sample, type Written } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
-import { draftTarget } from "../proposal/draft.ts";
+import { openClient } from "../proposal/draft.ts";
 import { callersOf, type Given, type KeylessOperation } from "../proposal/proposal.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
-import { distinct, formsOf } from "./setups.ts";
+import { formsOf } from "./setups.ts";
 import { amountOf, watched } from "./watch.ts";
 
 const SAMPLES_MAX = 16;
@@ -20,8 +20,6 @@ export async function tryScheduled(explored: Explored, candidate: Candidate): Pr
   const { name, line, key, keyless, samples } = candidate;
   const { method, path, headers } = samples[0];
   const alone = { method, path, headers: { ...headers, ...keyless?.headers }, body: "" };
-  const clientFor = (sample: Sample, given = explored.given) =>
-    Client.open(explored.traffic, draftTarget(given, sample, { placement: key }));
   const proposed = (ownSetup: Written, seen: string, whyOff?: string): KeylessOperation => ({
     name,
     line,
@@ -35,7 +33,7 @@ export async function tryScheduled(explored: Explored, candidate: Candidate): Pr
       "a guess from its name",
       `it looks like a scheduled run, but ${reason}, and remove the # before its lines`,
     );
-  const scheduler = await clientFor(alone, asScheduler(explored.given, alone));
+  const scheduler = await openClient({ ...explored, given: asScheduler(explored.given, alone) }, alone, key);
   const { isSuccess, answer, shown } = await scheduler.send({ key: null });
   if (answer.status === 401 || answer.status === 403)
     return leftOut(
@@ -46,7 +44,7 @@ export async function tryScheduled(explored: Explored, candidate: Candidate): Pr
   for (const sample of distinct(
     prepared.flatMap((ownSetup) => formsOf({ ...alone, ownSetup }, keyless?.keyHeader)),
   ).slice(0, SAMPLES_MAX)) {
-    const maker = await clientFor(sample);
+    const maker = await openClient(explored, sample, key);
     await scheduler.send({ key: null });
     // A broken run also handles the earlier items again, so only the difference shows the new one.
     const usual = amountOf(await watched(explored, scheduler));
@@ -73,11 +71,5 @@ function inThePast(setup: Written): Written {
 }
 
 async function isSetUp(client: Client): Promise<boolean> {
-  try {
-    await client.trySetup();
-    return true;
-  } catch (error) {
-    if (error instanceof Failure && error.code !== "target-lost") return false;
-    throw error;
-  }
+  return !((await client.trySetup().catch(asFailedTry)) instanceof Failure);
 }

@@ -1,6 +1,6 @@
 /** The forms of a `setup` that are tried for an operation without a key. A run makes a new object for each trial. */
 import { namesIn } from "../../core/placeholder.ts";
-import { isMap, type Sample, type Written } from "../../detect/sample.ts";
+import { distinct, isMap, type Sample, type Written } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
 const FREE_TEXT = /^(reference|description|memo|note|comment|message|title|label|subject)$/i;
@@ -28,10 +28,6 @@ export function formsOf(given: Sample, keyHeader?: string): readonly Sample[] {
   const sample = keyHeader === undefined ? given : changed(given, (step) => withKey(step, keyHeader));
   const plain = [changed(sample, marked), sample];
   return distinct([...plain, ...plain.map((one) => changed(one, byLocation))]);
-}
-
-export function distinct(samples: readonly Sample[]): readonly Sample[] {
-  return [...new Map(samples.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 function usedBy(value: unknown): readonly string[] {

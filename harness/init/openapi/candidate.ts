@@ -4,7 +4,7 @@
  */
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
-import { type Candidate, operationName } from "../../detect/sample.ts";
+import { type Candidate, distinct, operationName } from "../../detect/sample.ts";
 import { mapOf } from "../../environment/openapi/document.ts";
 import { ENTRY, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
 import { withoutKey } from "../operations/given-request.ts";
@@ -29,8 +29,7 @@ export function candidateOf(write: Write, place: KeyPlace, writes: readonly Writ
   const prepared = TURNS.flatMap((turn) =>
     plain.flatMap(({ body }) => withSetup(write, body, { writes, turn, mayInvent }) ?? []),
   );
-  const distinct = [...new Map(prepared.map((one) => [JSON.stringify(one), one])).values()];
-  const [first = plainWith(""), ...others] = [...distinct.slice(0, PREPARED_MAX), ...plain];
+  const [first = plainWith(""), ...others] = [...distinct(prepared).slice(0, PREPARED_MAX), ...plain];
   const fields = fieldsOf(write.media["schema"]);
   const texts = fieldsOf(write.media["schema"], 1).filter(
     (field) => isText(field) && ["enum", "format", "readOnly"].every((name) => !keyword(field, name)),

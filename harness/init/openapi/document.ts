@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { looksScheduled } from "../../detect/route-words.ts";
-import { type Candidate, openParameter, type Sample, type Written } from "../../detect/sample.ts";
+import { type Candidate, distinct, openParameter, type Sample, type Written } from "../../detect/sample.ts";
 import { type ApiDocument, mapOf } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Dialog } from "../dialog.ts";
@@ -146,8 +146,7 @@ function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoic
       Object.keys(steps).some((name) => `${own.path}${own.body}`.includes(`\${${name}}`));
     return { ...own, ...(setup && isUsed(setup) && { setup }), ...(ownSetup && isUsed(ownSetup) && { ownSetup }) };
   };
-  const [first, ...others] = candidate.samples;
-  const distinct = new Map([first, ...others].map(changed).map((one) => [JSON.stringify(one), one]));
+  const [first = candidate.samples[0], ...others] = distinct(candidate.samples.map(changed));
   const isKeyAssumed = write.key === null && choices.key === null && !("path" in key);
   const setups =
     looksScheduled(write.path) && body === null
@@ -158,7 +157,7 @@ function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoic
     isGuess,
     isKeyAssumed,
     ...(setups && { keyless: { setups } }),
-    samples: [changed(first), ...[...distinct.values()].slice(1)],
+    samples: [first, ...others],
   };
 }
 

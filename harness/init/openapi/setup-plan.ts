@@ -2,21 +2,23 @@
  * Proposes `setup` from a document: `POST /payments` creates the `{id}` of `/payments/{id}/capture`, and the
  * `payment_id` of a body. The resources that these requests need are created before them.
  */
-import { parseJson, stepsOf } from "../../core/json.ts";
+import { stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { isLikelyKey } from "../../detect/key-place.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";
 import {
-  isMap,
   leavesIn,
   nameAt,
   operationName,
   ranked,
   type Sample,
+  snakeName,
+  thingIn,
   type Written,
   writtenRequest,
 } from "../../detect/sample.ts";
 import { fieldsOf, keyword } from "../../environment/openapi/schema.ts";
+import { withNewKey } from "../keyless/makers.ts";
 import { isAboutAccounts } from "./accounts.ts";
 import { bodiesOf } from "./bodies.ts";
 import { isDestructive, onlyReads } from "./meaning.ts";
@@ -71,10 +73,10 @@ export function withSetup(write: Write, body: string, options: PlanOptions): Sam
 /** For each operation that creates a resource: a setup that ends with it. The lasting resources come last. */
 export function creatingSetups(writes: readonly Write[]): readonly Written[] {
   const makers = makersIn(writes).filter(({ write }) => write.method === "POST" && !isAboutAccounts(write));
-  return ranked(makers, ({ write }) => Number(isLasting(resourceNameOf(write)))).map(({ write }) => {
+  return ranked(makers, ({ write }) => Number(isLasting(thingIn(write.path)))).map(({ write }) => {
     const plan = { writes, turn: 0, mayInvent: true, steps: new Map<string, Written>(), open: [] };
     const request = stepRequest(write, plan);
-    return { ...Object.fromEntries(plan.steps), [resourceNameOf(write)]: { request } };
+    return { ...Object.fromEntries(plan.steps), [thingIn(write.path)]: { request } };
   });
 }
 
@@ -92,11 +94,11 @@ function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<st
     };
     const maker = at(index).find(({ method }) => method === "POST");
     const byName = at(index + whole.length).find(creates);
-    if (maker !== undefined) values.set(parameter, made(`${resourceNameOf(maker)}_id`, maker, parameter, plan));
+    if (maker !== undefined) values.set(parameter, made(`${thingIn(maker.path)}_id`, maker, parameter, plan));
     else if (byName !== undefined) values.set(parameter, madeByName(byName, plan));
   }
   const filled = leavesIn(body).reduce((text, { pointer, value }) => {
-    const field = operationName(nameAt(pointer)).replaceAll("-", "_");
+    const field = snakeName(nameAt(pointer));
     const name = field.replace(/(_id)?$/, "_id");
     const isId = name === field || (typeof value === "string" && stepsOf(pointer).length === 1);
     const fitting = makers.filter(({ idName }) => isId && idName !== null && `_${name}`.endsWith(idName));
@@ -116,7 +118,7 @@ function makersIn(writes: readonly Write[]): readonly Maker[] {
       .map((write) => ({
         write,
         shape: shapeOf(write.path),
-        idName: write.method === "POST" && !write.path.includes("{") ? `_${resourceNameOf(write)}_id` : null,
+        idName: write.method === "POST" && !write.path.includes("{") ? `_${thingIn(write.path)}_id` : null,
       }));
   makersOf.set(writes, makers);
   return makers;
@@ -134,14 +136,12 @@ function made(name: string, maker: Write, wanted: string, plan: Plan): string {
 
 /** The request that pays into a new account. Null: the document has none, or it is the operation itself. */
 function fundingOf(maker: Write, id: string, plan: Plan): Written | null {
-  if (!/^(account|wallet|user|customer|merchant)$/.test(resourceNameOf(maker))) return null;
+  if (!/^(account|wallet|user|customer|merchant)$/.test(thingIn(maker.path))) return null;
   const below = `${shapeOf(maker.path)}/{}/`;
   for (const write of plan.writes.filter((one) => one.method === "POST" && FUNDING.test(one.path))) {
     const body = withPlenty(bodiesOf(write)[0] ?? "", /amount/i);
     const [, parameter] = /\{([^}]+)\}/.exec(write.path) ?? [];
-    const field = leavesIn(body).find(({ pointer }) =>
-      new RegExp(`^/${resourceNameOf(maker)}_?id$`, "i").test(pointer),
-    );
+    const field = leavesIn(body).find(({ pointer }) => new RegExp(`^/${thingIn(maker.path)}_?id$`, "i").test(pointer));
     if (plan.open.includes(write) || (parameter ? !shapeOf(write.path).startsWith(below) : !field)) continue;
     const filled = field ? withValue(body, field.pointer, id) : body;
     return withKey(write, requestFor(write, withUniqueTexts(write, filled), new Map([[parameter ?? "", id]]), true));
@@ -162,7 +162,7 @@ function withPlenty(body: string, names: RegExp): string {
 function madeByName(maker: Write, plan: Plan): string {
   const [, parameter = ""] = /\{([^}]+)\}\/?$/.exec(maker.path) ?? [];
   const request = stepRequest(maker, plan, new Map([[parameter, "${operation}"]]));
-  plan.steps.set(`new_${operationName(parameter).replaceAll("-", "_")}`, { request });
+  plan.steps.set(`new_${snakeName(parameter)}`, { request });
   return "${operation}";
 }
 
@@ -178,11 +178,8 @@ function stepRequest(maker: Write, plan: Plan, known?: ReadonlyMap<string, strin
 }
 
 function withKey({ key }: Write, sample: Sample): Written {
-  if (key === null || "path" in key) return writtenRequest(sample);
-  if ("header" in key)
-    return writtenRequest({ ...sample, headers: { ...sample.headers, [key.header.toLowerCase()]: "${key}" } });
-  const body = isMap(parseJson(sample.body)) ? withValue(sample.body, key.body, "${key}") : sample.body;
-  return writtenRequest({ ...sample, body });
+  const place = key !== null && "header" in key ? { header: key.header.toLowerCase() } : key;
+  return writtenRequest(withNewKey(sample, place ?? undefined, "${key}"));
 }
 
 /** `${key}` is new for each step. */
@@ -205,7 +202,7 @@ function withUniqueTexts({ media }: Write, body: string): string {
 function sourceOf(maker: Write, wanted: string): Written {
   const { fields, headers } = successOf(maker, 2);
   const own = operationName(wanted);
-  const names = [own, own.replace(/.*-/, ""), "id", `${resourceNameOf(maker).replaceAll("_", "-")}-id`, "sid", "uuid"];
+  const names = [own, own.replace(/.*-/, ""), "id", `${thingIn(maker.path).replaceAll("_", "-")}-id`, "sid", "uuid"];
   const placeOf = (pointer: string): number => names.indexOf(operationName(nameAt(pointer)));
   const [value] = ranked(
     fields.map(({ pointer }) => pointer).filter((pointer) => placeOf(pointer) >= 0),
@@ -217,8 +214,4 @@ function sourceOf(maker: Write, wanted: string): Written {
 
 function shapeOf(path: string): string {
   return path.replaceAll(/\{[^}]*\}/g, "{}").replace(/\/$/, "");
-}
-
-function resourceNameOf({ path }: Write): string {
-  return operationName(path).replaceAll("-", "_").replace(/ies$/, "y").replace(/s$/, "");
 }

@@ -1,28 +1,24 @@
 /** Completes a partial file whose operations are all commands, for a service that has no request to test. */
 
 import { valueIn } from "../../target-file/file-value.ts";
-import type { InitOptions } from "../options.ts";
-import type { Output } from "../output.ts";
 import { commandNamesIn } from "../partial.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { commandsText } from "../proposal/target-text.ts";
-import type { DatabaseCheck } from "../start/database-check.ts";
+import type { Session } from "../session.ts";
 import { withReady } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 
-interface Session {
-  readonly options: InitOptions;
-  readonly output: Output;
-  readonly check: DatabaseCheck;
-  readonly readyPaths: readonly string[];
-}
-
-export async function initCommands(given: Given, known: readonly string[], session: Session): Promise<Summary> {
+export async function initCommands(
+  given: Given,
+  known: readonly string[],
+  session: Session,
+  readyPaths: readonly string[],
+): Promise<Summary> {
   const { output } = session;
   const operations = commandNamesIn(given.own);
   const notes = [...known, `init did not run ${operations.join(", ")}, and found no request to test beside it`];
   const lacksReady = "start" in given.place && valueIn(given.place, ["start", "ready"]) === undefined;
-  const whole = lacksReady ? await withReady({ ...given, isInstalled: true }, session, "/", session.readyPaths) : given;
+  const whole = lacksReady ? await withReady({ ...given, isInstalled: true }, session, "/", readyPaths) : given;
   await output.save(commandsText(whole, notes, output.ownText));
   return { ...NOTHING_SEEN, file: output.path, operations, notes };
 }

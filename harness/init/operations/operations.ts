@@ -1,16 +1,13 @@
 /** Tries the operations at the service, asks what the evidence leaves open, and writes the file. */
 
 import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { routesIn } from "../../detect/source/routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import type { Dialog } from "../dialog.ts";
 import { withoutAssumedPostgres } from "../draft-marks.ts";
 import { foundWebhooks } from "../guessing/found-webhooks.ts";
 import { scheduledCommands } from "../guessing/scheduled-commands.ts";
 import { SeededFailure, tryWithSeed } from "../guessing/seeded-retry.ts";
-import type { Output } from "../output.ts";
 import { commandNamesIn } from "../partial.ts";
 import { additionsTo } from "../proposal/additions.ts";
 import { draftTarget } from "../proposal/draft.ts";
@@ -19,6 +16,7 @@ import { isOn, type KeylessOperation } from "../proposal/proposal.ts";
 import { untriedProposal } from "../proposal/propose.ts";
 import { targetText } from "../proposal/target-text.ts";
 import { unseenRoutes, untestedNotes, untestedRoutes } from "../proposal/untested-routes.ts";
+import type { Session } from "../session.ts";
 import { blockNotes } from "../start/sandbox.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGroups } from "../webhooks/groups.ts";
@@ -32,14 +30,6 @@ import { withWrites } from "./writes.ts";
 const ONLY_REDIS = "effects: a run watches Redis. If it finds no effect there, it exits with 3";
 const RESPONSES_ONLY =
   "a run that watches no effect cannot pass, and exits with 3. To judge the responses alone, set tables.undecided: warn";
-
-interface Session {
-  readonly output: Output;
-  readonly dialog: Dialog;
-  readonly files: ProjectFiles;
-  /** False: there is no service, so nothing is sent. */
-  readonly isTried: boolean;
-}
 
 export async function initOperations(trial: Trial, source: InitSource, session: Session): Promise<Summary> {
   const { output, dialog, isTried } = session;

@@ -43,8 +43,6 @@ export interface Trial {
   readonly readyPaths: readonly string[];
   /** Paths that may receive the events of Stripe. */
   readonly webhookPaths: readonly string[];
-  /** `init` added `DATABASE_URL` on its own. */
-  readonly isPostgresAssumed: boolean;
   /** An earlier start has run `start.install`. */
   readonly isInstalled: boolean;
   readonly files: ProjectFiles;
@@ -100,7 +98,8 @@ export async function tryAtService(trial: Trial): Promise<Findings> {
 }
 
 function tryOnce(trial: Trial): Promise<Findings> {
-  const { given, candidates, options, readyPaths, isPostgresAssumed: isAssumed } = trial;
+  const { given, candidates, options, readyPaths } = trial;
+  const isAssumed = given.isPostgresAssumed;
   const isStarted = "start" in given.place;
   const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
   const environment = {

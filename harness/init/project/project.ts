@@ -120,7 +120,7 @@ export function startOf(
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
   const found = variablesFor(readVariables(files), assignments, { ...stack, hasMongo }, loads);
   const ports = portChanges(files, stack, withValues(stack.env, found));
-  const variables = withValues({ ...stack.env, ...ports.env }, withEmptyOutsideKeys(found, files, stack.libraries));
+  const variables = withValues(ports.env, withEmptyOutsideKeys(found, files, stack.libraries));
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
   const copy = isLed ? null : scratchCopy(files, stack.install);
   const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
@@ -146,10 +146,7 @@ export function startOf(
     steps: {
       ...steps,
       install: withoutStores(steps.install, variables, files),
-      files:
-        kafka || ports.files || mongod?.files
-          ? { ...stack.files, ...ports.files, ...kafka?.files, ...mongod?.files }
-          : stack.files,
+      files: kafka || mongod?.files ? { ...ports.files, ...kafka?.files, ...mongod?.files } : ports.files,
     },
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),

@@ -1,6 +1,7 @@
 /** What a scheduler starts in a project: the lines of its crontab, also in a README or a Procfile, and its package scripts. */
 import { basename } from "node:path";
 import { parseJson } from "../../core/json.ts";
+import { distinct } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
@@ -39,7 +40,7 @@ export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
     const job = jobOf(String(scripts[name] ?? line), files);
     return job === null ? [] : { place, ...job };
   });
-  return jobs.filter((job, index) => jobs.findIndex(({ command }) => command === job.command) === index);
+  return distinct(jobs, ({ command }) => command);
 }
 
 /** The routes of the project that a crontab calls with curl and without a body. `line` may show their headers. */

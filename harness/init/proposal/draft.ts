@@ -1,5 +1,5 @@
 /** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
-import { Failure, isUnauthorized } from "../../core/fail.ts";
+import { asFailedTry, Failure, isUnauthorized } from "../../core/fail.ts";
 import { Client, type Exchange, refusalOf } from "../../detect/client.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn, USUAL_PLACE } from "../../detect/key-place.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
@@ -58,6 +58,15 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
   });
 }
 
+/** A client that sends this request. */
+export function openClient(
+  { traffic, given }: { readonly traffic: Traffic; readonly given: Given },
+  sample: Sample,
+  placement: KeyPlace = USUAL_PLACE,
+): Promise<Client> {
+  return Client.open(traffic, draftTarget(given, sample, { placement }));
+}
+
 /** For a service that is only started. */
 export function bareTarget(given: Given): DescribedTarget {
   return draftTarget(given, ANY_REQUEST, { placement: USUAL_PLACE });
@@ -114,8 +123,7 @@ export async function acceptedDraft(
     try {
       return await accepted(traffic, given, candidate, sample, keys);
     } catch (error) {
-      if (!(error instanceof Failure) || error.code === "target-lost") throw error;
-      problems.push(error);
+      problems.push(asFailedTry(error));
     }
   }
   throw new Failure("not-ready", problems[0]?.message ?? "", { cause: problems[0] });

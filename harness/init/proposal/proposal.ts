@@ -109,6 +109,8 @@ export interface Given {
   readonly place: Written;
   /** Comments for the lines of `place`, by paths such as `start/env/PORT`. */
   readonly reasons?: Readonly<Record<string, string>>;
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed?: boolean;
   /** The user has set `DATABASE_URL`, so it stays as it is. */
   readonly isDatabaseUrlGiven?: boolean;
   /** The names of the processes that work beside the replicas. */

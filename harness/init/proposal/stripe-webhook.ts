@@ -1,7 +1,7 @@
 /** Lets the mock for Stripe send its events, if the service has a secret and a route for them. */
 
 import { ranked } from "../../detect/sample.ts";
-import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import { probeRoute, type Traffic } from "../../detect/traffic.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "./proposal.ts";
 
@@ -25,9 +25,8 @@ export async function withStripeWebhook(given: Given, paths: readonly string[], 
   const [stripe, secret] = [mapIn(dependencies, ["stripe"]), webhookSecretOf(given, "stripe")];
   if (stripe["preset"] !== "stripe" || "webhook" in stripe || secret === undefined) return given;
   for (const path of paths.slice(0, WEBHOOK_ROUTES_MAX)) {
-    const headers = { "content-type": "application/json" };
-    const outcome = await sendCounted(traffic, { method: "POST", path, headers, body: "{}" });
-    if (outcome.kind !== "responded" || outcome.status < 400 || [404, 405].includes(outcome.status)) continue;
+    const { status } = await probeRoute(traffic, path);
+    if (status < 400 || [404, 405].includes(status)) continue;
     const webhook = { route: `POST ${path}`, secret };
     return { ...given, place: { ...given.place, dependencies: { ...dependencies, stripe: { ...stripe, webhook } } } };
   }

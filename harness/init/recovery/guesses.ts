@@ -36,6 +36,7 @@ const COMPILER = /(?<=^|&& )(?:npx |node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])
 const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma generate)?/;
 
 export function retractions(failure: Failure, given: Given, service: Service): readonly Retraction[] {
+  if (failure.step === "install" && !isProposed(given, ["install"], service.steps["install"])) return [];
   const finders =
     failure.step === "install"
       ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
@@ -109,7 +110,7 @@ function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean
 /** Only Prisma's migrations need the engine that it downloads, and the project's files of SQL can replace them. */
 function withoutEngine(failure: Failure, given: Given, { steps, project }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
-  if (!failure.log?.includes("schema-engine") || !isProposed(given, ["install"], steps["install"])) return [];
+  if (!failure.log?.includes("schema-engine")) return [];
   const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
   const migrate = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : start["migrate"];
   if (migrate === undefined) return [];
@@ -126,7 +127,7 @@ function withoutGenerate(failure: Failure, given: Given, { steps, project }: Ser
   const start = mapIn(given.place, ["start"]);
   const install = String(start["install"]).replace(" && npx prisma generate", "");
   const isOfPrisma = /prisma/i.test(outputOf(failure)) && install !== start["install"];
-  if (!isOfPrisma || !isProposed(given, ["install"], steps["install"])) return [];
+  if (!isOfPrisma) return [];
   const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
   const ofFiles = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : undefined;
   const next = { ...start, install, ...(ofFiles !== undefined && { migrate: ofFiles }) };
@@ -135,11 +136,11 @@ function withoutGenerate(failure: Failure, given: Given, { steps, project }: Ser
 }
 
 /** The compiler ends with 2 if it has found errors and has written its files. */
-function withTypeErrors(failure: Failure, given: Given, { steps }: Service): readonly Retraction[] {
+function withTypeErrors(failure: Failure, given: Given): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const install = String(start["install"]).replace(COMPILER, (tsc) => `(${tsc} || test $? = 2)`);
   const isCompiled = /error TS\d+/.test(outputOf(failure)) && failure.exitCode === 2 && install !== start["install"];
-  if (!isCompiled || !isProposed(given, ["install"], steps["install"])) return [];
+  if (!isCompiled) return [];
   const note = "the project has type errors, so start.install goes on after them";
   return [
     {
@@ -155,7 +156,7 @@ function withoutBuild(_: Failure, given: Given, service: Service): readonly Retr
   const start = mapIn(given.place, ["start"]);
   const [install] = DOWNLOADS.exec(String(start["install"])) ?? [];
   const isBuilt = install !== undefined && install !== start["install"] && start["beside"] === undefined;
-  if (!isBuilt || !isProposed(given, ["install"], service.steps["install"])) return [];
+  if (!isBuilt) return [];
   const unbuilt = { ...given, place: { ...given.place, start: { ...start, install } } };
   return otherCommands(unbuilt, service, "the build failed")
     .filter(({ command }) => /\.[cm]?ts\b/.test(command))

@@ -46,3 +46,8 @@ export function changed(given: Given, title: string, start: Written, why: string
   const place = { ...given.place, start, ...(Object.keys(dependencies).length > 0 && { dependencies }) };
   return { title, given: { ...given, place, reasons: { ...given.reasons, ...Object.fromEntries(reasons) } } };
 }
+
+export function withVariables(given: Given, title: string, variables: Written, why: string): Change {
+  const start = mapIn(given.place, ["start"]);
+  return changed(given, title, { ...start, env: { ...mapIn(start, ["env"]), ...variables } }, why);
+}

@@ -4,7 +4,7 @@ import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Service } from "../start/project.ts";
 import { isProposed } from "./guesses.ts";
-import { type Change, changed, type Lead, outputOf } from "./lead.ts";
+import { type Change, type Lead, outputOf, withVariables } from "./lead.ts";
 
 /** A fix names one driver of SQLAlchemy as an example. */
 const DRIVERS: Readonly<Record<string, readonly string[]>> = {
@@ -23,8 +23,7 @@ export function namedFixLeads({ fix }: Failure, given: Given, service: Service):
 
 function withAddresses({ address }: LikelyFix, given: Given, { variables }: Service): readonly Change[] {
   if (address === undefined) return [];
-  const start = mapIn(given.place, ["start"]);
-  const env = mapIn(start, ["env"]);
+  const env = mapIn(given.place, ["start", "env"]);
   const store = address.includes("${mysql") ? "mysql" : "postgres";
   const whole = new RegExp(`^\\$\\{${store}\\}(\\?|$)|\\$\\{${store}\\.host\\}.*\\$\\{${store}\\.database\\}(\\?|$)`);
   const isOurs = (name: string): boolean =>
@@ -35,18 +34,14 @@ function withAddresses({ address }: LikelyFix, given: Given, { variables }: Serv
   return [address, ...(DRIVERS[driver] ?? []).map((other) => address.replace(driver, other))]
     .filter((form) => names.some((name) => env[name] !== form))
     .map((form) => {
-      const next = { ...start, env: { ...env, ...Object.fromEntries(names.map((name) => [name, form])) } };
+      const next = Object.fromEntries(names.map((name) => [name, form]));
       const title = `${names.join(", ")} ${driver === "" ? "in another form" : `with ${form.replace(/:.*/, "://")}`}`;
-      return changed(given, title, next, "in the form that the driver takes");
+      return withVariables(given, title, next, "in the form that the driver takes");
     });
 }
 
 function withSetting({ variable }: LikelyFix, given: Given): readonly Change[] {
-  const { name, value } = variable ?? {};
-  const start = mapIn(given.place, ["start"]);
-  const env = mapIn(start, ["env"]);
-  if (name === undefined || name in env) return [];
-  return [
-    changed(given, `${name}=${value}`, { ...start, env: { ...env, [name]: value } }, "the start failed without it"),
-  ];
+  if (variable === undefined || variable.name in mapIn(given.place, ["start", "env"])) return [];
+  const { name, value } = variable;
+  return [withVariables(given, `${name}=${value}`, { [name]: value }, "the start failed without it")];
 }

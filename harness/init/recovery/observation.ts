@@ -1,7 +1,7 @@
 /** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
 import { readFile } from "node:fs/promises";
-import { Failure, isUnauthorized } from "../../core/fail.ts";
-import type { Sample } from "../../detect/sample.ts";
+import { asFailure, Failure, isUnauthorized } from "../../core/fail.ts";
+import { distinct, type Sample } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
@@ -16,7 +16,7 @@ import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/project.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";
 import { namesVariable, retractions } from "./guesses.ts";
-import { type Change, causesOf, changed, type Lead, outputOf } from "./lead.ts";
+import { type Change, causesOf, changed, type Lead, outputOf, withVariables } from "./lead.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
@@ -40,10 +40,7 @@ export async function withObservation<Result>(
   let open: { failure: Failure; draft: string; base: Given; left: (Change & { lead: Lead })[] } | undefined;
   let tried: Lead | undefined;
   for (let tries = 1; ; tries += 1) {
-    const failure = await attempt(given).then(
-      (result) => ({ result }),
-      (error: unknown) => (error instanceof Failure ? error : Promise.reject(error)),
-    );
+    const failure = await attempt(given).then((result) => ({ result }), asFailure);
     if (!(failure instanceof Failure)) return failure.result;
     const leads = [
       ...callLeads(failure, given, service.project.files),
@@ -57,7 +54,7 @@ export async function withObservation<Result>(
     if (open === undefined || isSolved) {
       const draft = await readFile(output.path, "utf8").catch(() => "");
       const left = leads.flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })));
-      open = { failure, draft, base: given, left: withoutRepeats(left) };
+      open = { failure, draft, base: given, left: distinct(left, (one) => [one.given.place, one.given.headers]) };
     }
     const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
     const next = proven
@@ -74,11 +71,6 @@ export async function withObservation<Result>(
     const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
     given = { ...next.given, isInstalled: new Set(installs).size === 1 };
   }
-}
-
-function withoutRepeats<One extends Change>(changes: readonly One[]): One[] {
-  const texts = changes.map(({ given }) => JSON.stringify([given.place, given.headers]));
-  return changes.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
 }
 
 function leadOf(failure: Failure, given: Given, service: Service, recorded: readonly Sample[]): Lead | null {
@@ -119,7 +111,7 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   if (variables.length > 0) {
     const names = variables.map(({ name }) => name).join(", ");
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
-    const change = changed(given, names, { ...start, env: { ...env, ...more } }, "the service asked for it");
+    const change = withVariables(given, names, more, "the service asked for it");
     return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
   }
   return guessLead(failure, given, service);
@@ -143,11 +135,10 @@ function withHeader(given: Given, name: string, value: string): Given {
 }
 
 function withOwnTokens(given: Given, { project, variables }: Service, recorded: readonly Sample[]): readonly Change[] {
-  const start = mapIn(given.place, ["start"]);
-  const before = mapIn(start, ["env"]);
+  const before = mapIn(given.place, ["start", "env"]);
   return ownTokens(project, before, variables, recorded).map(({ env, header, value, hasRecordedClaims }) => {
     const title = `${hasRecordedClaims ? "the recorded claims in " : ""}a token that it signs with the test secret`;
-    const signing = changed(given, title, { ...start, env: { ...before, ...env } }, "signs the token of the user");
+    const signing = withVariables(given, title, env, "signs the token of the user");
     return { title, given: withHeader(signing.given, header, value) };
   });
 }

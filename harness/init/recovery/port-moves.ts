@@ -1,6 +1,6 @@
 /** Changes of `start` that may move a service from the port on which it was seen to listen. Each has to be tried. */
 
-import type { Written } from "../../detect/sample.ts";
+import { distinct, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { withPortInCopy } from "../project/settings/edited-copy.ts";
@@ -56,7 +56,7 @@ export function portMoves(start: Written, port: string, files: ProjectFiles): re
     ...moveTo("a build with ${port}", withPortInBuild(start, port, files)),
     withFlag({ name: "--port", value: "${port}" }),
   ];
-  return moves.filter(({ title }, index) => moves.findIndex((one) => one.title === title) === index);
+  return distinct(moves, ({ title }) => title);
 }
 
 /** The move of the one usual variable that led to this port. */

@@ -7,7 +7,7 @@ import type { Project } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";
 import { callersOf, type Given } from "../proposal/proposal.ts";
 import { comparedVariables, longerSecrets } from "./asked-for.ts";
-import { type Change, changed, type Lead, outputOf } from "./lead.ts";
+import { type Change, type Lead, outputOf, withVariables } from "./lead.ts";
 
 export function secretLeads(failure: Failure, given: Given, project: Project, recorded: readonly Sample[]): Lead[] {
   const start = mapIn(given.place, ["start"]);
@@ -15,7 +15,7 @@ export function secretLeads(failure: Failure, given: Given, project: Project, re
   const env = mapIn(start, ["env"]);
   const change = (title: string, variables: readonly Variable[], why: string): Change => {
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
-    return changed(given, title, { ...start, env: { ...env, ...more } }, why);
+    return withVariables(given, title, more, why);
   };
   const longer = longerSecrets(outputOf(failure), env).filter(
     ({ name }) => !(name in mapIn(given.own, ["start", "env"])),

@@ -3,23 +3,14 @@ import { Failure } from "../../core/fail.ts";
 import { sandboxProblem } from "../../environment/sandbox/availability.ts";
 import { keepSecret, passwordIn } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import type { Dialog } from "../dialog.ts";
 import type { InitSource } from "../operations/choices.ts";
-import type { InitOptions } from "../options.ts";
-import type { Output } from "../output.ts";
 import type { PartialFile } from "../partial.ts";
 import { namesSecret, upperName } from "../project/settings/env-values.ts";
 import type { Given } from "../proposal/proposal.ts";
+import type { Invocation } from "../session.ts";
 import { checkAddresses } from "./address-check.ts";
 import { planText } from "./plan.ts";
 import type { Service } from "./project.ts";
-
-interface Session {
-  readonly options: InitOptions;
-  readonly output: Output;
-  readonly dialog: Dialog;
-  readonly partial: PartialFile | null;
-}
 
 const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init again, and answer y";
 /** A shorter word or number also occurs by chance, and its place would give it away. */
@@ -34,9 +25,9 @@ export async function confirmStart(
   given: Given,
   service: Service,
   source: InitSource,
-  session: Session,
+  { options, output, dialog }: Invocation,
+  partial: PartialFile | null,
 ): Promise<void> {
-  const { options, output, dialog, partial } = session;
   const isProcess = valueIn(given.place, ["start", "compose"]) === undefined;
   const noSandbox = isProcess ? await sandboxProblem() : null;
   keepSecret(secretsIn(service, JSON.stringify([given, source.candidates])));

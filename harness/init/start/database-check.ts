@@ -19,6 +19,8 @@ import { interruption } from "../../terminal/interruption.ts";
 import type { Dialog } from "../dialog.ts";
 import type { InitOptions } from "../options.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
+import type { Project } from "../project/project.ts";
+import { sqlKindOf } from "../project/stacks/stack.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { readyRequest } from "../proposal/ready.ts";
 import { causesOf } from "../recovery/lead.ts";
@@ -26,16 +28,6 @@ import { allowedIn, blockNotes, namedMocks } from "./sandbox.ts";
 
 export type DatabaseCheck = NonNullable<EnvironmentOptions["beforeData"]>;
 type Started = Parameters<DatabaseCheck>[0];
-
-interface Setting {
-  readonly options: InitOptions;
-  readonly dialog: Dialog;
-  /** The folder of the project. */
-  readonly directory: string;
-  /** `init` added `DATABASE_URL` on its own. */
-  readonly isPostgresAssumed: boolean;
-  readonly hasSqlDriver: boolean;
-}
 
 const NOT_SEEN = "init sent no request and ran no seed, because the service was not seen to use a database of the run";
 
@@ -69,8 +61,14 @@ export function unseenDatabaseOf(failure: Failure): UnseenDatabase | undefined {
 }
 
 /** For all starts of one `init`. It passes at once after it has passed once. */
-export function databaseCheck(given: Given, setting: Setting): DatabaseCheck {
-  const { options, dialog, directory, isPostgresAssumed, hasSqlDriver } = setting;
+export function databaseCheck(
+  given: Given,
+  { files, stack }: Project,
+  options: InitOptions,
+  dialog: Dialog,
+): DatabaseCheck {
+  const { isPostgresAssumed = false } = given;
+  const hasSqlDriver = sqlKindOf(stack?.libraries ?? "") !== null;
   const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);
   // A compose stack reaches only its own stores.
   let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
@@ -97,7 +95,7 @@ export function databaseCheck(given: Given, setting: Setting): DatabaseCheck {
     // A project may have drivers for several stores and use only Redis. The sandbox blocks any other database.
     hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
     if (hasPassed) return;
-    const [file] = await sqliteFilesIn(started.directory ?? directory, performance.timeOrigin);
+    const [file] = await sqliteFilesIn(started.directory ?? files.directory, performance.timeOrigin);
     // The failure gets the blocks, which say more.
     if (blockNotes(given).length > 0) throw new UnseenDatabase(isRunning, file);
     const ways = [FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP];

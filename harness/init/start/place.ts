@@ -37,9 +37,8 @@ const REASONS = {
 const PARTLY_OPEN = "commands can reach these. Only install can reach your other servers and files";
 const RAISES_LIMIT = "raises the rate limit in a copy, because a run sends many requests";
 
-export interface Place extends Pick<Given, "place" | "reasons" | "workers" | "isDatabaseUrlGiven"> {
-  /** `init` added `DATABASE_URL` on its own. */
-  readonly isPostgresAssumed?: boolean;
+export interface Place
+  extends Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven"> {
   /** Why the service must not start. */
   readonly problem?: string | undefined;
 }

@@ -1,9 +1,7 @@
 /** Writes a file for saved webhook payloads, after a short run has sent them to the service. */
 
 import { Failure } from "../../core/fail.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import type { Dialog } from "../dialog.ts";
 import { foundWebhooks } from "../guessing/found-webhooks.ts";
 import { withSetup } from "../guessing/webhook-setup.ts";
 import { withCallKeys } from "../operations/call-keys.ts";
@@ -11,27 +9,16 @@ import type { InitSource } from "../operations/choices.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE, settingOf, shortRun } from "../operations/run.ts";
 import { checkedHosts } from "../operations/trial.ts";
 import { writesSeen } from "../operations/writes.ts";
-import type { InitOptions } from "../options.ts";
-import type { Output } from "../output.ts";
 import { bareTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { deliveriesText } from "../proposal/target-text.ts";
 import { untestedRoutes } from "../proposal/untested-routes.ts";
-import type { DatabaseCheck } from "../start/database-check.ts";
+import type { Session } from "../session.ts";
 import { blockNotes } from "../start/sandbox.ts";
 import { singleStart, withReady } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import type { Payload } from "./payload.ts";
 import { deliveryLines, payloadAt, webhookPath } from "./webhook.ts";
-
-interface Session {
-  readonly options: InitOptions;
-  readonly files: ProjectFiles;
-  readonly output: Output;
-  readonly dialog: Dialog;
-  readonly check: DatabaseCheck;
-  readonly isTried: boolean;
-}
 
 const SAME_AS_SAVED =
   "each message has an id of its own, and the other values of the saved payload: remove personal data";

@@ -4,12 +4,10 @@
  */
 import { randomUUID } from "node:crypto";
 import { withValue } from "../../core/payload-text.ts";
-import { Client } from "../../detect/client.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
-import { type Leaf, leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { type Leaf, leavesIn, nameAt, operationName, ranked, type Written } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { type Maker, stepsOf } from "../keyless/makers.ts";
-import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import { ANY_REQUEST, openClient } from "../proposal/draft.ts";
 import { withOtherValues } from "../proposal/setup-values.ts";
 import type { Payload } from "./payload.ts";
 import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
@@ -63,11 +61,10 @@ export async function linksOf(receiver: Receiver, payload: Payload, makers: read
 }
 
 /** The values that differ between two responses of the operation. */
-async function pointersOf({ given, traffic }: Receiver, maker: Maker): Promise<readonly string[]> {
-  const open = (sample: Sample) => Client.open(traffic, draftTarget(given, sample, { placement: USUAL_PLACE }));
+async function pointersOf(receiver: Receiver, maker: Maker): Promise<readonly string[]> {
   const first = { ...ANY_REQUEST, ownSetup: stepsOf(maker, "made", { value: NO_VALUE }) };
   const pointers: string[] = [];
-  for await (const { ownSetup } of withOtherValues(first, open))
+  for await (const { ownSetup } of withOtherValues(first, (sample) => openClient(receiver, sample)))
     pointers.push(String(mapIn(ownSetup, ["made"])["value"]));
   return pointers.filter((pointer) => pointer !== NO_VALUE);
 }

@@ -5,11 +5,10 @@
  * and a correct service may well let a late payment revive a cancelled order.
  */
 import { randomUUID } from "node:crypto";
-import { Client } from "../../detect/client.ts";
-import { type KeyPlace, USUAL_PLACE } from "../../detect/key-place.ts";
+import type { KeyPlace } from "../../detect/key-place.ts";
 import { type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
-import { draftTarget } from "../proposal/draft.ts";
+import { openClient } from "../proposal/draft.ts";
 import type { Link } from "./links.ts";
 import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
 
@@ -39,13 +38,8 @@ export async function redeliveriesOf(
   { link, plain }: { readonly link: Link; readonly plain: Sent },
   actions: readonly Action[],
 ): Promise<readonly Redelivery[]> {
-  const { given, traffic } = receiver;
   const send = (sample: Sample, placement?: KeyPlace) =>
-    sentOnce(
-      receiver,
-      () => Client.open(traffic, draftTarget(given, sample, { placement: placement ?? USUAL_PLACE })),
-      placement && { key: `\${uuid:${randomUUID()}}` },
-    );
+    sentOnce(receiver, () => openClient(receiver, sample, placement), placement && { key: `\${uuid:${randomUUID()}}` });
   const found: Redelivery[] = [];
   for (const action of actions) {
     const first = firstDelivery(path, link, action.sample);

@@ -8,30 +8,33 @@ import { nodePortHook } from "../settings/hooks.ts";
 import type { Variable } from "../settings/variables.ts";
 import type { Stack } from "../stacks/stack.ts";
 
-const USUAL_PORTS = { postgres: 5432, mysql: 3306, redis: 6379 };
+export const USUAL_PORTS = { postgres: 5432, mysql: 3306, redis: 6379 };
 
 type PortChanges = Pick<Stack, "env" | "files">;
 
+/** The variables and the files of the stack, with those that lead to the ports of the run. */
 export function portChanges(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): PortChanges {
   const named = namesIn(JSON.stringify([variables, stack.files, stack.command]));
-  let changes: PortChanges = {};
+  let changes: PortChanges = stack;
   for (const [store, port] of Object.entries(USUAL_PORTS)) {
     if (named.includes(store) || named.includes(`${store}.port`)) continue;
     const hosts = variables.filter(({ value }) => value === `\${${store}.host}`).map(({ name }) => name);
     const found = hosts.length === 0 ? undefined : files.find(new RegExp(`\\b(${hosts.join("|")})\\b`, "i"));
-    if (found === undefined) continue;
-    if (/\.[cm]?[jt]s$/.test(found.path)) {
-      const file = `${store}-port.cjs`;
-      const options = [{ ...stack.env, ...changes.env }["NODE_OPTIONS"], `--require \${files}/${file}`];
-      changes = {
-        ...changes,
-        env: { ...changes.env, NODE_OPTIONS: options.filter(Boolean).join(" ") },
-        files: { ...changes.files, [file]: nodePortHook(store, port) },
-      };
-    } else if (store === "postgres") {
-      // The usual drivers of PostgreSQL read this variable by themselves.
-      changes = { env: { PGPORT: "${postgres.port}" } };
-    }
+    if (found !== undefined) changes = withPortOfRun(changes, [store, port], /\.[cm]?[jt]s$/.test(found.path));
   }
   return changes;
+}
+
+export function withPortOfRun<Start extends PortChanges>(
+  start: Start,
+  [store, usual]: readonly [string, number],
+  isNode: boolean,
+): Start {
+  const { env = {}, files = {} } = start;
+  // The usual drivers of PostgreSQL read this variable by themselves.
+  if (!isNode) return store === "postgres" ? { ...start, env: { ...env, PGPORT: "${postgres.port}" } } : start;
+  const hook = `${store}-port.cjs`;
+  if (hook in files) return start;
+  const NODE_OPTIONS = `${env["NODE_OPTIONS"] ?? ""} --require \${files}/${hook}`.trim();
+  return { ...start, env: { ...env, NODE_OPTIONS }, files: { ...files, [hook]: nodePortHook(store, usual) } };
 }

@@ -6,12 +6,12 @@ import { basename } from "node:path";
 import type { Written } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
+import { USUAL_PORTS, withPortOfRun } from "../databases/default-port.ts";
 import { BROKER } from "../databases/kafka-broker.ts";
 import { MONGO } from "../databases/mongo-server.ts";
 import { SQL_CLIENTS } from "../databases/sql-files.ts";
 import type { Stack } from "../stacks/stack.ts";
 import { isEnvFile } from "./env-files.ts";
-import { nodePortHook } from "./hooks.ts";
 import { portEdits, storeEdits } from "./setting-edits.ts";
 import { codeFiles, configFiles, SAMPLE_MARK, type SettingsFile } from "./settings.ts";
 
@@ -27,7 +27,6 @@ mkdir \${files}/copy-$$ && cd \${files}/copy-$$ || exit 1
 tar -chf - -C "$project" ${LEFT_OUT} . | tar -xf -
 for one in ${LINKED.join(" ")}; do test ! -e "$project/$one" || ln -s "$project/$one" .; done
 `;
-const USUAL_PORTS = { postgres: 5432, mysql: 3306, redis: 6379 };
 
 /** The `start` with the stores of the run in each such file, and with the files that the project has only samples of. */
 export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Stack | null): Written | null {
@@ -36,7 +35,8 @@ export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Sta
     .map((file) => [file, storeEdits(file, stack ?? { libraries: "" })] as const)
     .filter(([{ path, isCode }, edits]) => edits.length > 0 || (!isCode && realPath(path) !== path));
   const copied = withCopy(start, edited, envFileSteps(files, Object.keys(mapIn(start, ["env"]))));
-  return copied && edited.flatMap(([, edits]) => storesWithoutPort(edits)).reduce(withPort(files), copied);
+  const stores = edited.flatMap(([, edits]) => storesWithoutPort(edits));
+  return copied && stores.reduce((one, store) => withPortOfRun(one, store, files.has("package.json")), copied);
 }
 
 /** The `start` with `${port}` in each config file that has this port. Null: no file has it. */
@@ -127,16 +127,4 @@ function inCopy(start: Written): Written {
 function storesWithoutPort(edits: readonly string[]): readonly (readonly [string, number])[] {
   const count = (name: string): number => edits.filter((one) => one.includes(`\${${name}}`)).length;
   return Object.entries(USUAL_PORTS).filter(([store]) => count(`${store}.host`) > count(`${store}.port`));
-}
-
-function withPort(project: ProjectFiles) {
-  return (start: Written, [store, port]: readonly [string, number]): Written => {
-    const [env, files] = [mapIn(start, ["env"]), mapIn(start, ["files"])];
-    const hook = `${store}-port.cjs`;
-    if (!project.has("package.json"))
-      return store === "postgres" ? { ...start, env: { ...env, PGPORT: "${postgres.port}" } } : start;
-    if (hook in files) return start;
-    const NODE_OPTIONS = `${env["NODE_OPTIONS"] ?? ""} --require \${files}/${hook}`.trim();
-    return { ...start, env: { ...env, NODE_OPTIONS }, files: { ...files, [hook]: nodePortHook(store, port) } };
-  };
 }

@@ -1,0 +1,20 @@
+/** What the steps of one `init` share. */
+import type { ProjectFiles } from "../detect/source/project-files.ts";
+import type { Dialog } from "./dialog.ts";
+import type { InitOptions } from "./options.ts";
+import type { Output } from "./output.ts";
+import type { DatabaseCheck } from "./start/database-check.ts";
+
+/** Before the service is known. */
+export interface Invocation {
+  readonly options: InitOptions;
+  readonly output: Output;
+  readonly dialog: Dialog;
+}
+
+export interface Session extends Invocation {
+  readonly files: ProjectFiles;
+  readonly check: DatabaseCheck;
+  /** False: there is no service, so nothing is sent. */
+  readonly isTried: boolean;
+}
