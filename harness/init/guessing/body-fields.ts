@@ -144,9 +144,7 @@ function fieldsOf({ source: { path }, code }: Handler): readonly Field[] {
   if (code.startsWith("class") && !path.endsWith(".py"))
     return pairs(
       // The options of a decorator, such as its message, would look like the members of a nested object.
-      code.replaceAll(/@\w+\((?:[^()]|\([^()]*\))*\)/g, (decorator) =>
-        decorator.startsWith("@Api") ? "" : decorator.replace(/\{.*\}/s, ""),
-      ),
+      code.replaceAll(/@\w+\((?:[^()]|\([^()]*\))*\)/g, (decorator) => decorator.replace(/\{.*\}/s, "")),
       /(?<=[{;])(?<rule>[^;]*?)^\s+(?:@.*\) )?(?:readonly |public )*(?<name>\w+)!?: (?<type>[^;\n]+);/gm,
     );
   if (!path.endsWith(".py")) return ofObject(code);

@@ -20,7 +20,7 @@ const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
 
 /** Of several, the one whose name is in `hint`, such as the path of the webhook. Null: the code shows none. */
 export function schemeIn(files: ProjectFiles, hint: string): Scheme | null {
-  const scheme = likeliestScheme(files, hint.replace(/clerk|resend/i, "svix"));
+  const scheme = likeliestScheme(files, hint);
   if (scheme !== "svix" && scheme !== "standard-webhooks") return scheme;
   // Both sign alike, and the library of one can check the other. The headers that the code names decide.
   if (files.find(/svix[-_](id|signature)/i)) return "svix";

@@ -1,4 +1,4 @@
-/** What a scheduler starts in a project: the lines of its crontab, also in a README or a Procfile, and its package scripts. */
+/** What a scheduler starts in a project: the lines of its crontab, also in a README, and its package scripts. */
 import { basename } from "node:path";
 import { parseJson } from "../../core/json.ts";
 import { distinct } from "../../detect/sample.ts";
@@ -17,7 +17,7 @@ export interface ScheduledJob {
 const LIST = /(^|\/)(crontab[\w.-]*|[\w.-]+\.cron(tab)?|cron\.d\/[\w.-]+|readme[\w.-]*\.md)$/i;
 const CRON_LINE =
   /^[ \t]*(?:(?:[\d*][\d*/,-]*[ \t]+){3}(?:[\w*/,-]+[ \t]+){2}|@(?:hourly|daily|weekly|monthly)\s)(.+)$/gm;
-/** The name of a package script, or of a process. */
+/** The name of a package script. */
 const SCHEDULED_NAME = /(^|[:_-])(cron|hourly|daily|nightly|weekly|monthly)($|[:_-])/;
 const PROGRAM = /(?:^|[\s/])(python[\d.]*|node|tsx|ts-node)((?: +-[\w=.-]+)*) +([\w./-]+)((?: +(?!\d>)[\w=.-]+)*)/;
 const ROUTE = /\bcurl\b.*?(?:https?:\/\/[\w.:-]+|localhost(?::\d+)?|\$\{?\w+\}?)(\/[\w/-]+)/;
@@ -27,10 +27,8 @@ const OWN_CLOCK = /node-cron|node-schedule|CronJob|croner|setInterval\(|apschedu
 /** Only programs of the project. A crontab may also have backups and other work that a test must not start. */
 export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
   const scripts = mapIn(parseJson(files.text("package.json")), ["scripts"]);
-  const processes = [...files.text("Procfile").matchAll(/^([\w-]+):(.+)$/gm)];
   const lines = [
     ...cronLinesIn(files),
-    ...processes.flatMap(([, name = "", line = ""]) => (SCHEDULED_NAME.test(name) ? { place: "Procfile", line } : [])),
     ...Object.entries(scripts).flatMap(([name, line]) =>
       SCHEDULED_NAME.test(name) ? { place: "package.json", line: String(line) } : [],
     ),

@@ -119,8 +119,7 @@ export function guessedPayload(body: string, files: ProjectFiles, route: string,
   const named = MESSAGE_IDS.find((pointer) => valueAt(parseJson(text), pointer) !== undefined);
   const other = isReal ? ownId(text, route) : undefined;
   const id = named ?? (idHeaderOf(schemeIn(files, route), files) === undefined ? (other ?? "/id") : undefined);
-  const payload = payloadIn(route, id === undefined ? text : withValue(text, id, "evt_idemproof"), files, route);
-  return /stripe/i.test(route) ? { ...payload, scheme: "stripe" } : payload;
+  return payloadIn(route, id === undefined ? text : withValue(text, id, "evt_idemproof"), files, route);
 }
 
 /** The only text such as `refund_id`, or the one that the route names. */

@@ -10,7 +10,6 @@ type Tables = Pick<Stack, "migrate" | "seed" | "env" | "notes">;
 /** A plugin of the build, such as `flyway-maven-plugin`, does not run at the start. */
 const FLYWAY = /flyway-(core|database|mysql)|boot-(starter-)?flyway/;
 const LIQUIBASE = /liquibase-core|boot-(starter-)?liquibase/;
-const IN_CODE = /(hbm2ddl\.auto|HBM2DDL_AUTO)\b.*(update|create)|setGenerateDdl\(true/;
 const REPEATABLE = /not exists|or replace|do nothing|insert ignore|^\s*(comment |set |$)/i;
 const UPDATE = { SPRING_JPA_HIBERNATE_DDL_AUTO: "update" };
 const FROM_ENTITIES =
@@ -26,8 +25,7 @@ export function springTables(
   const { get } = settings;
   const mode = get("spring.jpa.hibernate.ddl-auto") ?? get("spring.jpa.properties.hibernate.hbm2ddl.auto");
   const hasTool = hasMigrationTool(files, libraries, settings);
-  const isByHibernate =
-    /update|create/.test(mode ?? "") || get("spring.jpa.generate-ddl") === "true" || files.find(IN_CODE) !== undefined;
+  const isByHibernate = /update|create/.test(mode ?? "");
   const isLate = hasTool || get("spring.jpa.defer-datasource-initialization") === "true";
   const scripts = scriptsOf(files, module, database, settings);
   const hasSchema = scripts.paths.some((path) => /create table/i.test(files.text(path)));
