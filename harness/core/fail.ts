@@ -55,7 +55,10 @@ export interface Blocked {
   readonly text: string;
 }
 
-type FailureFacts = Partial<Omit<Failure, keyof Error | "code" | "headline">>;
+/** Writes a message around the guess at its cause, so that code which knows more can give another guess. */
+export type Wording = (guess: string) => string;
+
+type FailureFacts = Partial<Omit<Failure, keyof Error | "code" | "headline" | "wording">>;
 
 /** Code decides by its fields, and never by its message. Each but `service` defaults to that of its cause. */
 export class Failure extends Error {
@@ -77,9 +80,14 @@ export class Failure extends Error {
   readonly ways: readonly string[];
   readonly blocks: readonly Blocked[];
 
-  constructor(code: FailureCode, message: string, options?: ErrorOptions & FailureFacts) {
-    super(withUserPaths(message), options);
+  readonly #wording: Wording;
+
+  /** Only a `Wording` keeps the guess of its cause replaceable. */
+  constructor(code: FailureCode, message: string | Wording, options?: ErrorOptions & FailureFacts) {
     const facts: FailureFacts = options?.cause instanceof Failure ? { ...options.cause, ...options } : { ...options };
+    const wording = typeof message === "string" ? () => message : message;
+    super(withUserPaths(wording(facts.guess ?? "")), options);
+    this.#wording = wording;
     this.name = "Failure";
     this.code = code;
     this.service = options?.service;
@@ -89,9 +97,13 @@ export class Failure extends Error {
     this.fix = facts.fix;
     this.refusal = facts.refusal;
     this.isOfSetup = facts.isOfSetup ?? false;
-    this.guess = facts.guess;
+    this.guess = typeof message === "string" ? undefined : facts.guess;
     this.ways = facts.ways ?? [];
     this.blocks = facts.blocks ?? [];
+  }
+
+  get wording(): Wording {
+    return (guess) => withUserPaths(this.#wording(guess));
   }
 
   /** The first line of the message. */
@@ -103,8 +115,7 @@ export class Failure extends Error {
 /** Replaces the guess in its message. By default, none is left. */
 export function withGuess(cause: Failure, guess = ""): Failure {
   if (!cause.guess) return cause;
-  const message = cause.message.replace(cause.guess, () => guess);
-  return new Failure(cause.code, message, { cause, service: cause.service, guess });
+  return new Failure(cause.code, cause.wording, { cause, service: cause.service, guess });
 }
 
 /** For a `catch`. Throws any other error again. */

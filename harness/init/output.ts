@@ -107,10 +107,11 @@ export class Output {
   ): Promise<Failure> {
     const cause = await withInitBlocks(error, given);
     const facts = { cause, service: error.service };
-    const message = withoutEnvironment(cause.message);
+    const followedBy = (...lines: readonly string[]): Failure =>
+      new Failure(error.code, (guess) => [withoutEnvironment(cause.wording(guess)), ...lines].join("\n  "), facts);
     // A test that fails today must not turn a file that has worked into a draft.
     if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
-      return new Failure(error.code, `${message}\n  ${this.path} was not changed`, facts);
+      return followedBy(`${this.path} was not changed`);
     // Without the last lines of the service, which may hold anything.
     const fix = `FIX: ${cause.headline.replace(/:$/, ": see the terminal")}`;
     const ways = [...cause.blocks.flatMap(({ text }) => text.split("\n")), ...cause.ways].map((line) => line.trim());
@@ -118,6 +119,6 @@ export class Output {
     const marks = ways.length > 0 ? [NEW_VARIABLES] : [];
     await this.leaveDraft(given, source, [fix, ...ways, ...marks, ...source.notes], [], problemsOf(error));
     const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;
-    return new Failure(error.code, [message, ...source.notes, next].join("\n  "), facts);
+    return followedBy(...source.notes, next);
   }
 }

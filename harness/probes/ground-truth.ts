@@ -12,7 +12,7 @@ import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { readCommand } from "./command.ts";
 import { readHttp } from "./http.ts";
-import { checkedRows, effectOf, PROBES, type ProbeName, recordOf } from "./probe-rows.ts";
+import { checkedRows, effectOf, PROBES, type ProbeName, recordOf, SourceFailed } from "./probe-rows.ts";
 import { QueryFailed } from "./query-failed.ts";
 import type { QueryReader, Reading, Row } from "./reading.ts";
 
@@ -97,7 +97,8 @@ export class GroundTruthProbe {
       return { ...own, ...(account === null ? {} : { account }), quiet: false, failure: null };
     } catch (error) {
       signal.throwIfAborted();
-      return { effects: null, records: null, quiet: false, failure: redacted(messageOf(error), secrets) };
+      const source = error instanceof SourceFailed && { failedSource: error.source };
+      return { effects: null, records: null, quiet: false, failure: redacted(messageOf(error), secrets), ...source };
     }
   }
 
@@ -194,7 +195,8 @@ export class GroundTruthProbe {
       }
       for (const place of [source.on].flat()) {
         const url = place.includes("://") ? place : databases[place];
-        if (url === undefined) throw new Error(`${name}: found \`on: ${place}\`, but this run has no such database`);
+        if (url === undefined)
+          throw new SourceFailed(name, `found \`on: ${place}\`, but this run has no such database`);
         byUrl.set(url, [...(byUrl.get(url) ?? []), { name, sql: source.sql }]);
       }
     }
@@ -235,14 +237,14 @@ async function readTogether(
     return await read(url, queries, signal, timeoutMs);
   } catch (error) {
     const failed = sources[error instanceof QueryFailed ? error.index : 0];
-    throw new Error(`${failed?.name}: ${messageOf(error)}`, { cause: error });
+    throw failed ? new SourceFailed(failed.name, messageOf(error), { cause: error }) : error;
   }
 }
 
 /** Errors begin with the name of the source. */
 function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
   return value.catch((error: unknown) => {
-    throw new Error(`${name}: ${messageOf(error)}`, { cause: error });
+    throw new SourceFailed(name, messageOf(error), { cause: error });
   });
 }
 

@@ -12,17 +12,29 @@ const COLUMNS_NEEDED: Readonly<Record<ProbeName, readonly string[]>> = {
   totals: ["operation"],
 };
 
+export class SourceFailed extends Error {
+  readonly source: ProbeName;
+
+  constructor(source: ProbeName, problem: string, options?: ErrorOptions) {
+    super(`${source}: ${problem}`, options);
+    this.source = source;
+  }
+}
+
 /** Throws when a column that Idemproof needs is missing. */
 export function checkedRows(name: ProbeName, { columns, rows }: Reading): readonly Row[] {
   const needed = COLUMNS_NEEDED[name];
   const missing = needed.filter((column) => !columns.includes(column));
   if (missing.length > 0) {
-    throw new Error(`${name}: found the columns ${columns.join(", ")}, expected ${missing.join(" and ")} among them`);
+    throw new SourceFailed(
+      name,
+      `found the columns ${columns.join(", ")}, expected ${missing.join(" and ")} among them`,
+    );
   }
   // A pointer that finds no value in any row is wrong. A pointer that finds none in some rows may be right: they are
   // not ours.
   const empty = needed.filter((column) => rows.length > 0 && rows.every((row) => row[column] === undefined));
-  if (empty.length > 0) throw new Error(`${name}: found no ${empty.join(" and ")} in any row`);
+  if (empty.length > 0) throw new SourceFailed(name, `found no ${empty.join(" and ")} in any row`);
   return rows;
 }
 

@@ -3,7 +3,7 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Failure, gotServerError, messageOf } from "../core/fail.ts";
+import { Failure, gotServerError } from "../core/fail.ts";
 import { Environment } from "../environment/environment.ts";
 import type { EnvironmentOptions } from "../environment/environment-options.ts";
 import { lastLines } from "../environment/process/reaper.ts";
@@ -44,16 +44,22 @@ export async function firstLook<Result>(
     progress.step("checking how the service treats keys");
     return await look(environment.target, signal, progress).catch(async (error: unknown) => {
       signal.throwIfAborted();
-      const ended = error instanceof Failure ? environment.target.ended() : null;
-      if (ended === null && target.file.start && error instanceof Failure && gotServerError(error)) {
+      if (!(error instanceof Failure)) throw error;
+      const ended = environment.target.ended();
+      if (ended === null && target.file.start && gotServerError(error)) {
         const lines = redacted(await lastLines(join(logs, "replica-0.log")), secretsOf(target.file));
         const log = error.log ? `${error.log}\n${lines}` : lines;
-        throw new Failure(error.code, `${error.message}\n  the last lines of the service:\n${lines}`, {
-          cause: error,
-          log,
-        });
+        throw new Failure(
+          error.code,
+          (guess) => `${error.wording(guess)}\n  the last lines of the service:\n${lines}`,
+          {
+            cause: error,
+            log,
+          },
+        );
       }
-      throw ended === null ? error : new Failure("target-lost", `${messageOf(error)}\n  ${ended}`, { cause: error });
+      if (ended === null) throw error;
+      throw new Failure("target-lost", (guess) => `${error.wording(guess)}\n  ${ended}`, { cause: error });
     });
   } finally {
     progress.end();

@@ -51,8 +51,9 @@ export async function withBlocks(error: unknown, target: Target): Promise<unknow
   const added = blocks.map(({ text }) => text).filter((text) => !error.message.includes(text));
   if (added.length === 0) return error;
   const fix = real.length > 0 ? undefined : error.fix;
-  const message = fix ? error.message : error.message.replace(fixLine(error.fix?.text), "");
-  return new Failure(error.code, [message, ...added].join("\n"), { cause: error, service: error.service, fix, blocks });
+  const dropped = fix ? "" : fixLine(error.fix?.text);
+  const wording = (guess: string) => [error.wording(guess).replace(dropped, ""), ...added].join("\n");
+  return new Failure(error.code, wording, { cause: error, service: error.service, fix, blocks });
 }
 
 /** For the reports: a service may hide the error, and a pass then says nothing about those calls or writes. */

@@ -18,7 +18,7 @@ export class SeededFailure extends Failure {
 
   constructor(cause: Failure, trial: Trial) {
     const advised = lacksData(cause) ? withGuess(cause, `: ${CORRECT_THE_ROWS}`) : cause;
-    super(cause.code, advised.message, { cause: advised });
+    super(cause.code, advised.wording, { cause: advised });
     this.trial = trial;
   }
 }

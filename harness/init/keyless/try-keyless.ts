@@ -1,8 +1,8 @@
 /** Tries an operation as one that takes no key: it counts once for each object, or it is a scheduled run. */
-import { Failure } from "../../core/fail.ts";
-import { oneLine } from "../../detect/client.ts";
+import { asFailure } from "../../core/fail.ts";
 import { type Candidate, REDIRECTS } from "../../detect/sample.ts";
 import { acceptedDraft, keyFormsAt } from "../proposal/draft.ts";
+import { withLine } from "../proposal/left-out.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
 import { ONCE_REQUESTS_MAX, tryOnce } from "./once.ts";
@@ -33,9 +33,7 @@ async function declared({ traffic, given }: Explored, candidate: Candidate): Pro
   const own = { success: REDIRECTS, ...candidate.own };
   const { sample, first } = await acceptedDraft(traffic, given, { ...candidate, own }, keyFormsAt(key)).catch(
     (error: unknown) => {
-      throw error instanceof Failure
-        ? new Failure(error.code, oneLine(`${line}: ${error.message}`), { cause: error })
-        : error;
+      throw withLine(line, asFailure(error));
     },
   );
   const success = { value: [first.answer.status], seen: "the response to a plain request" };

@@ -13,7 +13,7 @@ const READ = { dependency: "carrier", route: "GET /rates", result: "undeclared",
 const WRITE = { dependency: "carrier", route: "POST /labels", result: "executed", noun: "call" } as const;
 const FACTS = { refusal: { status: 502, shown: "502 down" }, guess: ": a table" };
 const refused = () =>
-  Promise.reject(new Failure("not-ready", "POST /a: it got 502 down, expected a 2xx: a table", FACTS));
+  Promise.reject(new Failure("not-ready", (guess) => `POST /a: it got 502 down, expected a 2xx${guess}`, FACTS));
 
 async function outcome(given: Given, log: Parameters<typeof withAnsweredCalls>[1], trial: Promise<unknown>) {
   const failure = await withAnsweredCalls(given, log, trial, () => true).catch((error: unknown) => error);

@@ -18,7 +18,7 @@ class Unanswered extends Failure {
   constructor(calls: readonly Call[], cause?: Failure) {
     const advice = adviceOn(calls);
     const advised = cause && withAdvice(cause, advice);
-    super(cause?.code ?? "not-ready", advised?.message ?? advice, { cause: advised });
+    super(cause?.code ?? "not-ready", advised?.wording ?? advice, { cause: advised });
     this.calls = calls;
     this.hasWorked = cause === undefined;
   }
@@ -134,5 +134,5 @@ function guessNote(call: Call): string {
 /** After a server error, the call is a likelier cause than those that the first line suggests. */
 function withAdvice(cause: Failure, advice: string): Failure {
   if (cause.guess && gotServerError(cause)) return withGuess(cause, `: ${advice}`);
-  return new Failure(cause.code, `${cause.message}\n  ${advice}`, { cause });
+  return new Failure(cause.code, (guess) => `${cause.wording(guess)}\n  ${advice}`, { cause });
 }

@@ -26,7 +26,7 @@ export function writesSeen(judgement: Judgement, lineOf: (name?: string) => stri
   const { verdict, reasons, invariants } = reportOf(judgement);
   const twice = invariants.flatMap(({ violations }) => violations.filter(({ harm }) => harm === "twice"));
   // A question about both harms may only say that the role of a write is unknown.
-  const isRepeated = (name: string) => footprints.some((one) => one.name === name && one.seen.endsWith("each attempt"));
+  const isRepeated = (name: string) => judgement.history.watchedTables?.perAttempt?.includes(name);
   const findings = [
     ...[...grouped(twice, ({ operation, invariant }) => `${operation} ${invariant}`).values()].map(
       ([{ operation, actual, expected }]) =>

@@ -126,7 +126,7 @@ export async function acceptedDraft(
       problems.push(asFailedTry(error));
     }
   }
-  throw new Failure("not-ready", problems[0]?.message ?? "", { cause: problems[0] });
+  throw new Failure("not-ready", problems[0]?.wording ?? "", { cause: problems[0] });
 }
 
 async function accepted(
@@ -207,7 +207,7 @@ function refusedWith(refused: Exchange | undefined, hasWorked = false): never {
       : adviceOn(status, refused?.shown, hasWorked);
   const guess = `: ${advice}`;
   const refusal = refused && refusalOf(refused, "first");
-  throw new Failure("not-ready", `it got ${refused?.shown}, expected a 2xx${guess}`, { refusal, guess });
+  throw new Failure("not-ready", (text) => `it got ${refused?.shown}, expected a 2xx${text}`, { refusal, guess });
 }
 
 function adviceOnRedirect(status: number, place: string): string {

@@ -1,5 +1,6 @@
 /** Says why each operation that `init` listed is not a part of the file. */
-import { Failure } from "../../core/fail.ts";
+import { Failure, type Wording } from "../../core/fail.ts";
+import { oneLine } from "../../detect/client.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import type { LeftOut } from "./proposal.ts";
 
@@ -13,10 +14,19 @@ export class NoKeySeen extends Failure {
 export class NoneAccepted extends Failure {
   readonly problems: readonly LeftOut[];
 
-  constructor(message: string, problems: readonly LeftOut[], facts: ConstructorParameters<typeof Failure>[2]) {
+  constructor(
+    message: string | Wording,
+    problems: readonly LeftOut[],
+    facts: ConstructorParameters<typeof Failure>[2],
+  ) {
     super("not-ready", message, facts);
     this.problems = problems;
   }
+}
+
+/** `line`: that of the operation which has failed. */
+export function withLine(line: string, cause: Failure): Failure {
+  return new Failure(cause.code, (guess) => oneLine(`${line}: ${cause.wording(guess)}`), { cause });
 }
 
 /** Those of the failure, or of the one that has caused it. */

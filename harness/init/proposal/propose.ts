@@ -16,7 +16,7 @@ import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
 import { issuesKey, withIssuedKeys } from "./issued-key.ts";
 import { keyPlacesFor } from "./key-places.ts";
-import { leftOutNote, leftOutOf, NoKeySeen, NoneAccepted } from "./left-out.ts";
+import { leftOutNote, leftOutOf, NoKeySeen, NoneAccepted, withLine } from "./left-out.ts";
 import { isOn, type KeylessOperation, type LeftOut, type Proposal, type ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./spots.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
@@ -66,8 +66,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       const mayLackData = error.refusal?.of === "first" && ![401, 403, 302, 303].includes(error.refusal.status);
       if (!candidate.isFurther && mayLackData) explored.onRefused?.(candidate);
       // The user's operation stays in the file, and would stop every run.
-      if (candidate.own !== undefined)
-        throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
+      if (candidate.own !== undefined) throw withLine(candidate.line, error);
       failures.push({ line: candidate.line, why: error.message, cause: error });
     }
   };
@@ -111,7 +110,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   if (problem !== undefined) {
     const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
     const { line, why, cause } = problem;
-    throw new NoneAccepted(oneLine(`${line}: ${why}${others}`), [...problems, ...withoutNeed], { cause });
+    const wording = (guess: string) => oneLine(`${line}: ${cause?.wording(guess) ?? why}${others}`);
+    throw new NoneAccepted(wording, [...problems, ...withoutNeed], { cause });
   }
   const { kept, ...groundTruth } =
     explored.database === null || explored.given.own?.["effects"] !== undefined

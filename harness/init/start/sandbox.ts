@@ -59,13 +59,16 @@ export function blockNotes(given: Given): readonly string[] {
 export async function withInitBlocks(cause: Failure, given: Given): Promise<Failure> {
   const target = startedTarget(given);
   if (target === null) return cause;
-  const ofService = new Failure(cause.code, cause.message, { cause, service: { at: "request" } });
+  const ofService = new Failure(cause.code, cause.wording, { cause, service: { at: "request" } });
   const whole = (await withBlocks(ofService, target)) as Failure;
   if (sandboxNotes(target).length === 0) return whole;
-  const { message } = gotServerError(whole) ? withGuess(whole) : whole;
+  const shown = gotServerError(whole) ? withGuess(whole) : whole;
   const hints = overrideHint(whole);
   const ways = [...whole.ways, ...hints];
-  return new Failure(cause.code, [message, ...hints, WITH_INIT].join("\n"), { cause: whole, ways });
+  return new Failure(cause.code, (guess) => [shown.wording(guess), ...hints, WITH_INIT].join("\n"), {
+    cause: shown,
+    ways,
+  });
 }
 
 /** A service may let its env file win over a variable of the run. */

@@ -87,6 +87,9 @@ export function summaryOf(
       ...(isLost ? [WATCH_LOST] : []),
     ],
     footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),
+    perAttempt: all.flatMap(({ part }) =>
+      part.isPerAttempt && !part.isOptional && part.role !== "background" ? part.name : [],
+    ),
     warnings: [...footprints].flatMap(([operation, footprint]) => {
       // A guess rests on a name, so it must not remove the question.
       const isBlind = (footprint.main?.isGuessed ?? true) && !hasOtherSource(run, operation);

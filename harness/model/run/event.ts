@@ -181,6 +181,8 @@ export interface GroundTruthReading {
   readonly quiet: boolean;
   /** Why the ground truth could not be read, or null. */
   readonly failure: string | null;
+  /** The key of the target file whose query has failed. */
+  readonly failedSource?: "effects" | "records" | "totals";
 }
 
 /**

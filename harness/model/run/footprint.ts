@@ -51,6 +51,8 @@ export interface WatchedTables {
     readonly role: string;
     readonly seen: string;
   }[];
+  /** The names of the footprints that every attempt writes, also a retry. */
+  readonly perAttempt?: readonly string[];
   readonly warnings: readonly Question[];
   /** Where an effect may have gone unseen, in sentences. They are part of `omitted`. */
   readonly blindSpots: readonly string[];

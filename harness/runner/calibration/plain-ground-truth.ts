@@ -26,7 +26,7 @@ export async function checkEffect(stage: Stage, endpoint: string, reference: str
     "not-ready",
     last.failure === null
       ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms \`effects\` returned no row whose \`operation\` is its marker ${reference}: either the query reads the wrong table or column, or the service lost the write${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
-      : unreadableText(stage.target, last.failure),
+      : unreadableText(stage.target, last),
   );
 }
 
@@ -58,6 +58,6 @@ export async function checkRecord(stage: Stage, endpoint: string, key: string | 
     "not-ready",
     last.failure === null
       ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
-      : unreadableText(stage.target, last.failure),
+      : unreadableText(stage.target, last),
   );
 }

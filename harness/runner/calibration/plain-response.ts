@@ -22,7 +22,7 @@ export async function checkResponse(stage: Stage, what: string, sent: Sent, endp
   const status = outcome.kind === "responded" ? outcome.status : 0;
   const hint = status > 0 && status < 500 ? compensationHint(stage, attempt.endpoint, false) : "";
   const guess = `; ${await advice(stage, outcome)}${hint}${requestLine(attempt)}`;
-  throw new Failure("not-ready", `${words}${guess}`, {
+  throw new Failure("not-ready", (text) => `${words}${text}`, {
     service: { at: "request" },
     refusal: { status, shown: got, endpoint },
     guess,

@@ -21,7 +21,7 @@ export async function plainTotals(
   // A total may be written a moment after the response.
   await readUntil(stage, (one) => attempts.some((attempt) => columnsOf(one, attempt) !== null), EFFECT_WITHIN_MS);
   const groundTruth = await stage.groundTruth.readWhenQuiet(EFFECT_WITHIN_MS);
-  if (groundTruth.failure !== null) throw new Failure("not-ready", unreadableText(stage.target, groundTruth.failure));
+  if (groundTruth.failure !== null) throw new Failure("not-ready", unreadableText(stage.target, groundTruth));
   const found = new Map<string, PlainTotals>();
   for (const attempt of attempts) {
     const columns = columnsOf(groundTruth, attempt);

@@ -1,9 +1,10 @@
 /** The message for a ground truth that cannot be read, with the line of its query. */
+
+import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { Target } from "../../model/target/target.ts";
 
-/** `failure` starts with the key of the query, if one of them failed. */
-export function unreadableText({ file, places = {} }: Target, failure: string): string {
-  const [, place] = Object.entries(places).find(([key]) => failure.startsWith(`${key}:`)) ?? [];
+export function unreadableText({ file, places = {} }: Target, { failure, failedSource }: GroundTruthReading): string {
+  const place = failedSource && places[failedSource];
   return place === undefined
     ? `${file.name}: the effects could not be read: ${failure}`
     : `${place}: a query of the target file failed: ${failure}`;
