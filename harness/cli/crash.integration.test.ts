@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { leftAfter, TEST_RUN } from "../dev/testing/processes.ts";
 import { inSmallHeap, moduleAt } from "../dev/testing/small-heap.ts";
-import { writeTargetFolder } from "../dev/testing/target-folder.ts";
+import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 
 const RUN = ["run", "--quick", "--only", "retry-after-answer", "--report-dir", "out"];
@@ -77,4 +77,16 @@ test.each([
     message: expect.stringContaining(words),
   });
   expect(await left()).toEqual([]);
+});
+
+test("a run that fails still exits when its working folder was deleted meanwhile", async () => {
+  const [working, target] = [await temporaryFiles(), await temporaryFiles()];
+  await writeTargetFolder(target, { start: { command: misbehaving("loses", 3) } });
+  // The timer ends a run that hangs, which would otherwise outlive this test.
+  const { env } = await planted(`import { rmSync } from "node:fs";
+    setTimeout(() => process.kill(process.pid, "SIGKILL"), 50_000).unref();
+    ${afterFirstResponse(`rmSync(${JSON.stringify(working)}, { recursive: true, force: true })`)}`);
+  const args = [...RUN, target, "--no-minimise", "--report-dir", join(target, "out")];
+  const { code, stderr } = await idemproof(args, { directory: working, env });
+  expect(code, stderr).toBe(1);
 });

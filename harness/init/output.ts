@@ -57,7 +57,7 @@ export class Output {
 
   async save(text: string): Promise<void> {
     try {
-      await mkdir(dirname(this.path), { recursive: true });
+      await mkdir(dirname(resolve(this.path)), { recursive: true });
       await writeFile(this.path, text, { flag: this.#exists ? "w" : "wx" });
       this.#exists = true;
     } catch (error) {

@@ -30,7 +30,7 @@ export async function repositoryNotes(
   if (existsSync(path) || !/^start:/m.test(target)) return notes;
   if (!isWanted && !(await dialog.confirm(`Write ${path}, which runs the test for each pull request?`)))
     return [...notes, "init with --ci also writes a workflow for GitHub Actions"];
-  await mkdir(dirname(path), { recursive: true });
+  await mkdir(dirname(resolve(path)), { recursive: true });
   await writeFile(path, workflowText(relative(root, "."), file, target), { flag: "wx" });
   const isListed = (await readFile("package.json", "utf8").catch(() => "")).includes('"idemproof"');
   return [

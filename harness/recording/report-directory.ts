@@ -9,7 +9,7 @@
 
 import { randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
 import { removedAtEnd } from "./removed-at-end.ts";
 
@@ -29,7 +29,8 @@ export class ReportDirectory implements AsyncDisposable {
   /** Throws a `usage` failure if another running process has the directory, or if it is not writable. */
   static async claim(path: string): Promise<ReportDirectory> {
     try {
-      await mkdir(path, { recursive: true });
+      // With a relative path, it would never return if the working folder was deleted.
+      await mkdir(resolve(path), { recursive: true });
       for (let count = 0; count < TRIES_MAX; count += 1) {
         const owner = await ownerAfter(join(path, CLAIM_FILE), await ownLine());
         if (owner === "file-gone") continue;

@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { constants } from "node:fs";
 import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
@@ -55,7 +55,8 @@ export async function keepFailures(report: Report, reports: string, stories: rea
 async function keep(report: Report, reports: string, stories: readonly Story[]): Promise<void> {
   const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
   if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
-  const directory = join(ROOT, folderNameOf(report.target));
+  // A recursive `mkdir` of a relative path never returns if the working folder was deleted.
+  const directory = resolve(ROOT, folderNameOf(report.target));
   // Two runs can begin in the same millisecond.
   const run = folderNameOf(`${report.startedAt}-${randomUUID().slice(0, 8)}`);
   await mkdir(join(directory, run), { recursive: true });

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { ownRequests } from "../../journeys/own-requests.ts";
@@ -49,7 +49,7 @@ export async function initRecording(
   const pathOf = (one: string): string => join(dirname(output.path), `${one}.journey.yaml`);
   const isTaken = (one: string): boolean => Object.hasOwn(first.journeys ?? {}, one) || existsSync(pathOf(one));
   const name = freeName(traffic.words?.[0] ?? "recorded", isTaken);
-  await mkdir(dirname(output.path), { recursive: true });
+  await mkdir(dirname(resolve(output.path)), { recursive: true });
   await writeFile(pathOf(name), journeyText(steps), { flag: "wx" });
   const start = mapIn(first.place, ["start"]);
   const secrets = Object.entries(signingSecrets([...traffic.saved.requests, ...(traffic.live ?? [])], session.files));
