@@ -31,3 +31,13 @@ export function valueAt(document: unknown, pointer: string): unknown {
   }
   return value;
 }
+
+/** An object that is no list. */
+export function isMap(value: unknown): value is Record<string, unknown> {
+  return isContainer(value) && !Array.isArray(value);
+}
+
+/** An object or a list. */
+export function isContainer(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
+}

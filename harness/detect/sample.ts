@@ -1,7 +1,7 @@
 /** A request that may become an operation of the target file, and the fields of its body. */
 
 import { grouped } from "../core/grouped.ts";
-import { parseJson, pointerTo, stepsOf } from "../core/json.ts";
+import { isMap, parseJson, pointerTo, stepsOf } from "../core/json.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { BODY_DEPTH_MAX } from "./body-depth.ts";
 import type { KeyPlace } from "./key-place.ts";
@@ -86,10 +86,6 @@ function leavesOf(value: unknown, pointer: string, depth = 0): readonly Leaf[] {
 
 export function nameAt(pointer: string): string {
   return stepsOf(pointer).at(-1) ?? "";
-}
-
-export function isMap(value: unknown): value is Written {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Numbers that YAML would write in another way: those beyond 2^53, and `10.0`. */

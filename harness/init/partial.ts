@@ -3,9 +3,10 @@
 import { stat } from "node:fs/promises";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
+import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
 import type { KeyPlace } from "../detect/key-place.ts";
-import { type Candidate, isMap, type Written } from "../detect/sample.ts";
+import type { Candidate, Written } from "../detect/sample.ts";
 import { targetSchema } from "../model/target/target.ts";
 import { mapIn, valueIn } from "../target-file/file-value.ts";
 import { isDottedKey } from "../target-file/schema/dotted-keys.ts";

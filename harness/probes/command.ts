@@ -1,10 +1,10 @@
 /** Reads the target's ground truth with a command of the target file, for databases that Idemproof does not know. */
-import { parseJson } from "../core/json.ts";
+import { isMap, parseJson } from "../core/json.ts";
 import { filledIn } from "../core/placeholder.ts";
 import { excerpt } from "../model/target/operation.ts";
 import { outputOf } from "./command-output.ts";
 import { csvRecords } from "./csv.ts";
-import { GROUND_TRUTH_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
+import { GROUND_TRUTH_ROWS_MAX, type Reading, tooManyRows } from "./reading.ts";
 
 /** The names of the columns, and one row too many. */
 const LINES_MAX = GROUND_TRUTH_ROWS_MAX + 2;
@@ -39,7 +39,7 @@ export function rowsIn(text: string): Reading {
 function jsonRows(text: string): Reading {
   const whole = parseJson(text);
   const found = Array.isArray(whole) ? whole : text.split("\n", LINES_MAX).map((line) => parseJson(line));
-  if (!found.every(isRow)) {
+  if (!found.every(isMap)) {
     throw new Error(
       `the command printed ${excerpt(text)}, expected JSON objects, or CSV with the names of its columns`,
     );
@@ -47,8 +47,4 @@ function jsonRows(text: string): Reading {
   // Without rows, JSON has no columns to check.
   const columns = found.length === 0 ? ["operation", "key", "state"] : Object.keys(found[0] ?? {});
   return { columns, rows: found };
-}
-
-function isRow(value: unknown): value is Row {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,6 @@
 /** Gives the report of an earlier release the fields that views decide by. */
 import {
+  olderAmounts,
   olderEnding,
   olderMeasure,
   olderSkipKind,
@@ -26,6 +27,10 @@ export function upToDate(report: Report): Report {
 
 export function measureOf({ measure, expected }: ReportedViolation): NonNullable<ReportedViolation["measure"]> {
   return measure ?? olderMeasure(expected);
+}
+
+export function totalOf(violation: ReportedViolation) {
+  return violation.measure?.due === undefined ? olderAmounts(violation) : violation.measure;
 }
 
 export function missesWrites({ watched }: Pick<Report, "watched">): boolean {

@@ -3,13 +3,13 @@
 import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
+import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type ClientFile, clientSchema, type DescribedClient, type Place } from "../model/client/client.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
-import { isMap } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { contractRules } from "./rules/contract-rules.ts";
 import { asMeant } from "./schema/as-meant.ts";

@@ -1,9 +1,11 @@
 /** Operations with a `command`: their rules, and the request that stands in for the one that they lack. */
+
+import { isMap } from "../core/json.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { RUN } from "../model/target/command.ts";
 import type { TargetFile, TargetOperation } from "../model/target/target.ts";
 import { operation as operationSchema } from "../model/target/target-operation.ts";
-import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
+import { type Json, mapIn, type Path } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { usesCompose } from "./rules/compose-rules.ts";
 import { namesForBodies } from "./rules/placeholder-rules.ts";

@@ -1,7 +1,9 @@
 /** Turns the webhooks and messages of a target file into operations, whose key is the id of the message. */
+
+import { isMap } from "../core/json.ts";
 import { ACKNOWLEDGED } from "../model/target/delivery.ts";
 import type { Delivery, TargetFile, TargetOperation } from "../model/target/target.ts";
-import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
+import { type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { usesCompose } from "./rules/compose-rules.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";

@@ -1,6 +1,8 @@
 /** `${env:NAME}` in a target file stands for a variable of the environment, so that the file itself holds no secrets. */
+
+import { isMap } from "../core/json.ts";
 import { SECRET_CHARACTERS_MIN } from "../model/target/secrets.ts";
-import { isMap, type Path } from "./file-value.ts";
+import type { Path } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
 export interface Filled {

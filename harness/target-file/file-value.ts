@@ -1,4 +1,5 @@
 /** Looks into the value of a target file as its author wrote it, before a schema has checked it. */
+import { isMap } from "../core/json.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 export type Path = readonly PropertyKey[];
@@ -23,10 +24,6 @@ export function mapIn(input: unknown, path: Path): Json {
 export function listIn(input: unknown, path: Path): readonly unknown[] {
   const value = valueIn(input, path);
   return Array.isArray(value) ? value : [];
-}
-
-export function isMap(value: unknown): value is Json {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 export interface PlacedText {

@@ -1,5 +1,7 @@
 /** A form is a body with other brackets. With its fields as the body, every rule and every variation works for it too. */
-import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
+
+import { isMap } from "../core/json.ts";
+import { type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
 export function withForms(value: unknown): unknown {

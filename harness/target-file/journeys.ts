@@ -2,10 +2,11 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { isMap } from "../core/json.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { SAVED_JOURNEY } from "../model/target/journeys.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
+import { type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
 const PLAYER = fileURLToPath(new URL("../journeys/player/main.js", import.meta.url));

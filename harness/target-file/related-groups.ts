@@ -1,7 +1,9 @@
 /** What the groups of `related` mean for their members. It reads the file as written, so that the rules can use it too. */
+
+import { isMap } from "../core/json.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { GROUP_LISTS } from "../model/target/related.ts";
-import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
+import { type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
 
 export const SECTIONS = ["operations", "deliveries"] as const;
 

@@ -1,7 +1,7 @@
 /** The body of an operation's request, before a schema has checked it. */
 import { fieldIn, isPattern, isValidPattern } from "../core/field.ts";
-import { parseJson } from "../core/json.ts";
-import { isMap, type Json, valueIn } from "./file-value.ts";
+import { isMap, parseJson } from "../core/json.ts";
+import { type Json, valueIn } from "./file-value.ts";
 
 /** The body as a JSON object, or undefined if it is something else. */
 export function bodyOf(operation: Json): Json | undefined {

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "../core/fail.ts";
+import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
 import {
   type JourneyFile,
@@ -14,7 +15,6 @@ import {
   snapshotNameOf,
 } from "../model/target/journeys.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { isMap } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { ROUTE_KEY } from "./schema/dotted-keys.ts";
 import { withoutHiddenMarks } from "./text/file-text.ts";

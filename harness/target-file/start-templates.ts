@@ -2,7 +2,8 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "../core/fail.ts";
-import { isMap, mapIn } from "./file-value.ts";
+import { isMap } from "../core/json.ts";
+import { mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
 /** A larger file is not a config file. */

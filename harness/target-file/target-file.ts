@@ -6,6 +6,7 @@
 import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
+import { isMap } from "../core/json.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
@@ -14,7 +15,6 @@ import { withoutTestedRoutes } from "../model/target/untested.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
 import { envFileSecrets } from "./env-secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
-import { isMap } from "./file-value.ts";
 import { withForms } from "./forms.ts";
 import { journeyRules, withPlayers } from "./journeys.ts";
 import { lineOf, type Mistake } from "./mistake.ts";

@@ -3,11 +3,10 @@
 import { readFile, stat } from "node:fs/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { type KnownFile, knownFileSchema } from "../../report/known-file.ts";
 import { upToDate } from "../../report/older-report.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
-import { isMap } from "../../target-file/file-value.ts";
 import { editedJson } from "../../target-file/text/json-file.ts";
 
 /** A report lists only a few violations of each invariant, so a larger file is something else. */

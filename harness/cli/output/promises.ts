@@ -1,7 +1,7 @@
 /** The promises of a contract, field by field, as a target file would write them. */
 import { stringify } from "yaml";
+import { isMap } from "../../core/json.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { isMap } from "../../target-file/file-value.ts";
 
 export type Promises = Omit<Contract, "id" | "title" | "source" | "asOf">;
 

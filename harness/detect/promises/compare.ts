@@ -1,8 +1,8 @@
 /** Compares what a service was seen to do with a contract, promise by promise. */
 import { isDeepStrictEqual } from "node:util";
-import { valueAt } from "../../core/json.ts";
+import { isMap, valueAt } from "../../core/json.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { isMap, ranked } from "../sample.ts";
+import { ranked } from "../sample.ts";
 import type { Observation } from "./observation.ts";
 import { byPromise } from "./observe.ts";
 

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { Failure } from "../../core/fail.ts";
-import { isMap } from "../../target-file/file-value.ts";
+import { isMap } from "../../core/json.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { PROJECT } from "../testing/command.ts";
 import { schemaErrors } from "../testing/published-schemas.ts";

@@ -7,9 +7,9 @@ import { dirname, resolve } from "node:path";
 import { unescape as percentDecoded } from "node:querystring";
 import { getHeapStatistics } from "node:v8";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { referencesIn, resolveReferences } from "./references.ts";
-import { isMap, type Written } from "./written.ts";
+import type { Written } from "./written.ts";
 import { parseYaml } from "./yaml-pieces.ts";
 
 export interface ApiDocument {

@@ -1,7 +1,6 @@
 /** Replaces each `$ref` of a document with what it points to. Nothing is copied, so a large document stays small. */
 import { unescape as percentDecoded } from "node:querystring";
-import { stepsOf } from "../../core/json.ts";
-import { isMap } from "./written.ts";
+import { isMap, stepsOf } from "../../core/json.ts";
 
 type Holder = Record<string, unknown>;
 

@@ -1,8 +1,8 @@
 /** The fields that a JSON schema describes, and a value that fits it. */
 import { sample } from "openapi-sampler";
-import { pointerTo } from "../../core/json.ts";
+import { isMap, pointerTo } from "../../core/json.ts";
 import { listOf, mapOf } from "./document.ts";
-import { isMap, type Written } from "./written.ts";
+import type { Written } from "./written.ts";
 
 export interface Field {
   readonly pointer: string;

@@ -4,7 +4,7 @@
  */
 import { getHeapStatistics } from "node:v8";
 import { parse } from "yaml";
-import { isMap } from "./written.ts";
+import { isMap } from "../../core/json.ts";
 
 const PIECE_CHARACTERS = 200_000;
 /** With a margin for dense text. */

@@ -2,10 +2,10 @@
  * Corrects a guessed request by what the service said when it refused it. Validators of all frameworks name the field
  * and its rule, so this needs no knowledge of any. The service judges each correction.
  */
-import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
+import { isMap, parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { isCredentialHeader, isKeyField, isKeyHeader } from "../../detect/key-place.ts";
-import { isMap, leavesIn, nameAt, type Sample } from "../../detect/sample.ts";
+import { leavesIn, nameAt, type Sample } from "../../detect/sample.ts";
 import { valuesFor } from "./field-values.ts";
 
 interface Complaint {

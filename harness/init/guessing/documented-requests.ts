@@ -1,7 +1,7 @@
 /** The requests that a project shows in its README, its docs, and its `.http` files. Their authors have tried them. */
 import { join } from "node:path";
-import { parseJson } from "../../core/json.ts";
-import { isMap, type Written } from "../../detect/sample.ts";
+import { isMap, parseJson } from "../../core/json.ts";
+import type { Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Headers } from "../../model/target/operation.ts";
 

@@ -3,7 +3,7 @@
  * paths and bodies from the code are guesses, and a generated document often lacks examples and responses.
  */
 import { Failure } from "../../core/fail.ts";
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { Client, type Exchange } from "../../detect/client.ts";
 import {
   isCredentialHeader,
@@ -14,7 +14,7 @@ import {
   USUAL_PLACE,
 } from "../../detect/key-place.ts";
 import { looksScheduled } from "../../detect/route-words.ts";
-import { isMap, leavesIn, nameAt, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { leavesIn, nameAt, ranked, type Sample, type Written } from "../../detect/sample.ts";
 import type { Traffic } from "../../detect/traffic.ts";
 import { listOf, literal } from "../../environment/openapi/document.ts";
 import { exampleOf } from "../../environment/openapi/schema.ts";

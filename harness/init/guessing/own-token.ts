@@ -1,8 +1,8 @@
 /** Many services only verify a token that another service has issued. `init` chooses their secret, so it can sign one. */
 import { createHmac } from "node:crypto";
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { isCredentialHeader } from "../../detect/key-place.ts";
-import { isMap, type Sample, type Written } from "../../detect/sample.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
 import { TEST_SECRET, TEST_USER_ID } from "../../detect/test-values.ts";
 import { SECRET_SHAPE } from "../../model/target/message-secrets.ts";
 import type { Project } from "../project/project.ts";

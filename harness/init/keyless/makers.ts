@@ -1,8 +1,8 @@
 /** An operation as the `setup` of another one. A constant key there would give all trials one object. */
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
-import { type Candidate, isMap, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
+import { type Candidate, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
 import type { TriedOperation } from "../proposal/tried-operation.ts";
 import { withOwnSteps } from "./setups.ts";
 

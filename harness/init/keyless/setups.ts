@@ -1,6 +1,8 @@
 /** The forms of a `setup` that are tried for an operation without a key. A run makes a new object for each trial. */
+
+import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { distinct, isMap, type Sample, type Written } from "../../detect/sample.ts";
+import { distinct, type Sample, type Written } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
 const FREE_TEXT = /^(reference|description|memo|note|comment|message|title|label|subject)$/i;

@@ -1,6 +1,6 @@
 /** The operations of a document with which a user signs up and logs in. */
-import { parseJson } from "../../core/json.ts";
-import { isMap, type Written } from "../../detect/sample.ts";
+import { isMap, parseJson } from "../../core/json.ts";
+import type { Written } from "../../detect/sample.ts";
 import { bodiesOf } from "./bodies.ts";
 import type { Write } from "./operations.ts";
 

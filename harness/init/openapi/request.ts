@@ -1,6 +1,6 @@
 /** The request of an operation of a document, with values for its parameters. */
-import { parseJson } from "../../core/json.ts";
-import { isMap, type Sample, type Written } from "../../detect/sample.ts";
+import { isMap, parseJson } from "../../core/json.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
 import { literal } from "../../environment/openapi/document.ts";
 import { exampleOf, sampleOf } from "../../environment/openapi/schema.ts";
 import type { Write } from "./operations.ts";

@@ -4,7 +4,7 @@
  */
 
 import { Failure } from "../../core/fail.ts";
-import { parseJson, valueAt } from "../../core/json.ts";
+import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { checkDepth } from "../../detect/body-depth.ts";
 import {
@@ -16,7 +16,7 @@ import {
   USUAL_PLACE,
 } from "../../detect/key-place.ts";
 import { multipartFields } from "../../detect/multipart.ts";
-import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
+import { type Candidate, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { formJson } from "../../model/target/payload-form.ts";
 

@@ -1,7 +1,8 @@
 /** What a Procfile and a compose file say about a project's processes, for a start without containers. */
 import { join } from "node:path";
 import { parse } from "yaml";
-import { isMap, type Written } from "../../detect/sample.ts";
+import { isMap } from "../../core/json.ts";
+import type { Written } from "../../detect/sample.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Assignment } from "./settings/env-files.ts";
 

@@ -1,11 +1,11 @@
 /** Which fields of a body change the outcome, and which value the service refuses. */
 import { withField } from "../../core/field.ts";
-import { parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
+import { isMap, parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { Exchange } from "../../detect/client.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { freeParts } from "../../detect/multipart.ts";
-import { type Candidate, isMap, type Leaf, leavesIn, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { type Candidate, type Leaf, leavesIn, ranked, type Sample, type Written } from "../../detect/sample.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
 import type { Draft } from "./draft.ts";
 import type { Line } from "./proposal.ts";

@@ -1,8 +1,8 @@
 /** The places at which a request may have its key. Only an experiment tells which of them the service reads. */
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";
-import { isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
+import { leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
 
 export const KEY_PLACES_MAX = 12;
 const FIELDS_MAX = 4;

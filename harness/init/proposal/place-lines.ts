@@ -1,6 +1,7 @@
 /** The top of a proposed file: how the service starts, and what it calls. Each variable has a line and a reason. */
 import { stringify } from "yaml";
-import { isMap, type Written } from "../../detect/sample.ts";
+import { isMap } from "../../core/json.ts";
+import type { Written } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "./proposal.ts";
 import { below, comment, entries } from "./yaml-lines.ts";

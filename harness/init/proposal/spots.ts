@@ -1,9 +1,9 @@
 /** The fields of a request that may take `${operation}`. */
 import { withField } from "../../core/field.ts";
-import { parseJson, valueAt } from "../../core/json.ts";
+import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { freeParts } from "../../detect/multipart.ts";
-import { type Candidate, isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
+import { type Candidate, leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
 
 export interface Spot {
   readonly sample: Sample;

@@ -1,7 +1,8 @@
 /** Writes YAML line by line, so that a comment can follow each value. */
 import { stringify } from "yaml";
+import { isMap } from "../../core/json.ts";
 import { oneLine } from "../../detect/client.ts";
-import { isMap, type Written } from "../../detect/sample.ts";
+import type { Written } from "../../detect/sample.ts";
 import type { Line } from "./proposal.ts";
 
 /** A longer map gets a line for each of its keys. */

@@ -1,10 +1,10 @@
 /** Turns a saved webhook payload into a delivery: each message gets an id of its own, and is about a new object. */
 
 import { Failure } from "../../core/fail.ts";
-import { parseJson, valueAt } from "../../core/json.ts";
+import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { checkDepth } from "../../detect/body-depth.ts";
-import { isMap, leavesIn, nameAt, operationName, type Sample, type Written } from "../../detect/sample.ts";
+import { leavesIn, nameAt, operationName, type Sample, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Scheme } from "../../model/target/signature.ts";

@@ -4,8 +4,10 @@
  *
  * The descriptions are published: `docs/reference/contracts.md` and editors show them.
  */
+
 import { z } from "zod";
 import { fieldIn } from "../../core/field.ts";
+import { isMap } from "../../core/json.ts";
 import { innerErrorOf } from "./inner-error.ts";
 import type { Responded } from "./operation.ts";
 import { field } from "./schema-text.ts";
@@ -252,15 +254,11 @@ export function extendContract(profile: Contract, overrides: ContractOverrides):
   for (const [name, value] of Object.entries(rest)) {
     if (value === undefined) continue;
     const inherited = merged[name];
-    merged[name] = isGroup(value) && isGroup(inherited) ? { ...inherited, ...value } : value;
+    merged[name] = isMap(value) && isMap(inherited) ? { ...inherited, ...value } : value;
   }
   // It promises nothing. The run keeps it as the owner's answer.
   if (rest.leaseMs === "never") merged["leaseMs"] = "undocumented";
   return contractSchema.parse(merged);
-}
-
-function isGroup(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Names of the headers that any invariant looks at under a contract, in lower case. All others need not be kept. */

@@ -2,7 +2,7 @@
  * GraphQL and JSON-RPC send an error with status 200. Its code says what a status would say, so every rule about
  * statuses asks `meantStatus`.
  */
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -63,14 +63,14 @@ export function meantStatus(response: Response): number {
 export function innerErrorOf({ status, body }: Response): InnerError | null {
   if (status < 200 || status > 299 || !MAY_HAVE_ERROR.test(body.text)) return null;
   const document = parseJson(body.text);
-  if (!isObject(document)) return null;
-  const errors = "jsonrpc" in document ? [document["error"]].filter(isObject) : graphqlErrors(document, status);
+  if (!isMap(document)) return null;
+  const errors = "jsonrpc" in document ? [document["error"]].filter(isMap) : graphqlErrors(document, status);
   return errors.length === 0 ? null : (errors.flatMap(meaningsOf)[0] ?? REFUSAL);
 }
 
 /** A request that failed has a list of errors and no data (GraphQL, section 7.1), or only errors as its data. */
 function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, status: number): readonly unknown[] {
-  if (Object.keys(others).length > 0 || (data !== null && !isObject(data))) return [];
+  if (Object.keys(others).length > 0 || (data !== null && !isMap(data))) return [];
   const inPayloads = Object.values(data ?? {}).flatMap((one) => (one === null ? [] : [payloadErrors(one)]));
   if (inPayloads.some((some) => some.length === 0 || status !== 200)) return [];
   return [...(Array.isArray(errors) ? errors : []), ...inPayloads.flat()];
@@ -78,7 +78,7 @@ function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, 
 
 /** Saleor and Shopify list errors in the payload of a mutation, and Vendure returns one in its place. */
 function payloadErrors(payload: unknown): readonly unknown[] {
-  if (!isObject(payload)) return [];
+  if (!isMap(payload)) return [];
   const isErrors = (name: string): boolean => /(^e|E)rrors$/.test(name);
   const fields = Object.entries(payload).filter(([, value]) => value !== null);
   // With a result beside its errors, a part of the mutation may have taken effect.
@@ -91,15 +91,11 @@ function payloadErrors(payload: unknown): readonly unknown[] {
 
 function meaningsOf(error: unknown): readonly InnerError[] {
   return PLACES.flatMap((path) => {
-    const value = path.reduce((inner, name) => (isObject(inner) ? inner[name] : undefined), error);
+    const value = path.reduce((inner, name) => (isMap(inner) ? inner[name] : undefined), error);
     if (typeof value !== "string" && typeof value !== "number") return [];
     const code = String(value);
     const plain = code.toLowerCase().replace(/[\s_.-]/g, "");
     const status = /^[45]\d\d$/.test(code) ? Number(code) : CODES.find(([, known]) => known.test(plain))?.[0];
     return status === undefined ? [] : { status, code };
   });
-}
-
-function isObject(value: unknown): value is Json {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

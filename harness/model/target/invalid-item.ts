@@ -1,5 +1,5 @@
 /** Makes a body whose list begins with valid items and ends with an invalid one. */
-import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
+import { isContainer, parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { Attempt } from "./operation.ts";
 
@@ -31,7 +31,7 @@ export function hasSpoiledItem({ payload }: Attempt): boolean {
 
 /** The value and everything in it, the outer values first. */
 function entriesOf(value: unknown, pointer = ""): readonly Entry[] {
-  const inner = isObject(value) ? Object.entries(value) : [];
+  const inner = isContainer(value) ? Object.entries(value) : [];
   return [[pointer, value], ...inner.flatMap(([name, one]) => entriesOf(one, pointer + pointerTo(name)))];
 }
 
@@ -56,11 +56,7 @@ function guessedChanges(item: Item = {}): readonly Entry[] {
 type Item = Readonly<Record<string, unknown>>;
 
 function isListOfObjects(value: unknown): value is readonly Item[] {
-  return Array.isArray(value) && value.length > 0 && value.every((item) => isObject(item) && !Array.isArray(item));
-}
-
-function isObject(value: unknown): value is Item {
-  return typeof value === "object" && value !== null;
+  return Array.isArray(value) && value.length > 0 && value.every((item) => isContainer(item) && !Array.isArray(item));
 }
 
 function hasMarker(value: unknown): boolean {

@@ -1,4 +1,5 @@
 /** What a change did to each value of its row: it added to it, or it replaced it. */
+import { isContainer } from "../../core/json.ts";
 import { EXTENSION_MS_MIN } from "../../model/run/tolerances.ts";
 import { documentOf, placeIn, stepBetween, timeOf } from "./cell-values.ts";
 import type { RowChange } from "./change-log.ts";
@@ -62,10 +63,6 @@ function ofValues(column: string, from: string | null, to: string | null, atMs: 
   const step = stepBetween(from ?? "0", to) ?? (isAppended ? to.length - from.length : null);
   if (step === null) return replaced;
   return step === 0 ? [] : [{ column, step }];
-}
-
-function isContainer(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null;
 }
 
 function textOf(value: unknown): string | null {

@@ -1,6 +1,7 @@
 /** What a run watched for effects, and where its evidence was too weak for a verdict. */
 
 import { z } from "zod";
+import { isPattern } from "../../model/run/writes.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { GROUP_LISTS } from "../../model/target/related.ts";
 
@@ -46,6 +47,11 @@ export const watchedSchema = z.strictObject({
     .array(z.strictObject({ operation: z.string(), name: z.string(), role: z.string(), seen: z.string() }))
     .optional(),
 });
+
+/** The footprints that are not in Redis or in a file. */
+export function sqlWritesIn(watched: z.output<typeof watchedSchema> | undefined) {
+  return (watched?.footprints ?? []).filter(({ name }) => !isPattern(name));
+}
 
 const singleWarningSchema = z.strictObject({
   /** The table or column in question. Left out for other warnings, and by older releases. */

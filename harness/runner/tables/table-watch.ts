@@ -1,6 +1,7 @@
 /** Watches the tables of one environment. A stream that fails never ends the run: its reading says what went wrong. */
 
 import { messageOf } from "../../core/fail.ts";
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import { untilQuiet } from "../../environment/until-quiet.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import {
@@ -56,7 +57,8 @@ export class TableWatch {
   /** The tables in which work after the responses still wrote at the last look. Null: there was no look. */
   #busy: readonly string[] | null = null;
   #strayWork: StrayWork | null = null;
-  #turn: Promise<unknown> = Promise.resolve();
+  /** A log cannot tell its position while it is read. */
+  readonly #queue = new SerialQueue();
   /** It has not begun, so all who ask meanwhile can share it. */
   #nextCollection: Promise<unknown> | null = null;
   #checkedRestarts = 0;
@@ -67,7 +69,7 @@ export class TableWatch {
     this.#parts = parts;
     this.#startMs = Date.now() - parts.stage.now() / 1000;
     parts.stage.setups.onFinished((setups, fromMs) =>
-      this.#inTurn(() => this.#use((probe) => probe.noteSetups(setups, fromMs))),
+      this.#queue.run(() => this.#use((probe) => probe.noteSetups(setups, fromMs))),
     );
   }
 
@@ -98,7 +100,7 @@ export class TableWatch {
     const { strayWork } = this;
     if (strayWork === null) return;
     const fromMs = Date.now();
-    await this.#inTurn(() =>
+    await this.#queue.run(() =>
       this.#use(async (probe) => {
         if (!(await strayWork.untilDrained(probe, BACKLOG_MS, this.#parts.stage.signal)))
           throw new Error("the workers had not finished the jobs of the first requests after a minute");
@@ -141,7 +143,7 @@ export class TableWatch {
     const restarts = stage.running.restarts?.slice(this.#checkedRestarts) ?? [];
     if (probe === null || restarts.length === 0 || this.isOver) return;
     this.#checkedRestarts += restarts.length;
-    await this.#inTurn(() => this.#use(() => probe.collect()));
+    await this.#queue.run(() => this.#use(() => probe.collect()));
     await checkRestarts(probe, restarts, rules, () => (first ?? this).#usualTables());
   }
 
@@ -150,7 +152,7 @@ export class TableWatch {
     const { samples } = await this.readSoFar();
     const effects: string[] = [];
     for (const endpoint of new Set(samples.map((sample) => sample.endpoint)))
-      effects.push(...(await this.#inTurn(() => this.effectTablesOf(endpoint))));
+      effects.push(...(await this.#queue.run(() => this.effectTablesOf(endpoint))));
     // The environment with the samples may have restarts too.
     const written = probe?.lastingTables(stage.running.restarts?.[0]?.fromMs ?? Infinity) ?? [];
     const isEffect = (table: string): boolean =>
@@ -190,20 +192,20 @@ export class TableWatch {
 
   /** For the environment with the samples, while requests are in flight. Only changes that name an operation count. */
   async readSoFar(): Promise<TableReading> {
-    const { untied: _, ...tied } = await this.#inTurn(() => this.#read(() => this.#learn()));
+    const { untied: _, ...tied } = await this.#queue.run(() => this.#read(() => this.#learn()));
     return { ...tied, quiet: true };
   }
 
   /** For a group, which books them itself: the commits of each database, without the rows that expire. */
   async commits(): Promise<readonly (readonly Commit[])[]> {
-    await this.#inTurn(() => this.#use((probe) => probe.collect()));
+    await this.#queue.run(() => this.#use((probe) => probe.collect()));
     const { probe, rules } = this.#parts;
     return probe?.databases.map(({ commits }) => withoutExpiring(commits, rules.count)) ?? [];
   }
 
   /** The rows that hold the key of this attempt now, or held it at that time of `Date.now()`. */
   async claimRows(attempt: Attempt, untilMs?: number): Promise<readonly ClaimRow[]> {
-    this.#nextCollection ??= this.#inTurn(() => {
+    this.#nextCollection ??= this.#queue.run(() => {
       this.#nextCollection = null;
       return this.#use((probe) => probe.collect());
     });
@@ -213,7 +215,7 @@ export class TableWatch {
 
   /** Where the log of each database stands. */
   positions(): Promise<readonly bigint[] | undefined> {
-    return this.#inTurn(() => this.#use(({ databases }) => Promise.all(databases.map(({ log }) => log.position()))));
+    return this.#queue.run(() => this.#use(({ databases }) => Promise.all(databases.map(({ log }) => log.position()))));
   }
 
   /** What is watched, what is not, and why a stream was lost. */
@@ -246,13 +248,6 @@ export class TableWatch {
   /** As `ChangeLog.lost`. */
   get lost(): readonly string[] {
     return this.#parts.probe?.databases.flatMap(({ log }) => log.lost ?? []) ?? [];
-  }
-
-  /** A log cannot tell its position while it is read. */
-  #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
-    const done = this.#turn.then(work);
-    this.#turn = done.catch(() => undefined);
-    return done;
   }
 
   /** Ends the watch of a calibration. A text says why its stream was lost. Null: no database has a stream. */

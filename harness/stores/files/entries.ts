@@ -2,7 +2,9 @@
  * Divides the content of a file into entries, which the ledger counts like rows. The entries depend only on the content, so
  * it does not matter in how many steps the service wrote it, or when it was read.
  */
+
 import { hash } from "node:crypto";
+import { isContainer } from "../../core/json.ts";
 import { documentOf, placeIn } from "../../probes/tables/cell-values.ts";
 import { TEXT_COLUMN, type Values } from "../../probes/tables/change-log.ts";
 import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
@@ -117,8 +119,4 @@ function bounded(text: string): string {
 
 function isField(name: string): boolean {
   return placeIn("", name) !== "/*";
-}
-
-function isContainer(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
 }

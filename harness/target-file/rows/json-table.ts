@@ -1,6 +1,5 @@
 /** Reads JSON Lines, or one array of objects. No message shows a line, because it may have a token. */
-import { parseJson } from "../../core/json.ts";
-import { isMap } from "../file-value.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { columnIdOf, type DataTable, type WantedColumns } from "./data-table.ts";
 import { DataMistake } from "./data-text.ts";
 

@@ -1,5 +1,7 @@
 /** `bench` compares with a way around the key layer. It must differ from the usual way, or every cost would be zero. */
-import { isMap, type Json, type Path, valueIn } from "../file-value.ts";
+
+import { isMap } from "../../core/json.ts";
+import { type Json, type Path, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 
 export function withoutKeyLayer(map: Json, path: Path, names: readonly string[]): readonly Mistake[] {

@@ -1,8 +1,9 @@
 /** Rules for `start.compose`. Whether the compose file has a service or a store is known only when a run reads it. */
 
+import { isMap } from "../../core/json.ts";
 import { nearestName } from "../../core/nearest-name.ts";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
-import { isMap, type Json, type Path, valueIn } from "../file-value.ts";
+import { type Json, type Path, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { startTexts } from "../start-texts.ts";
 

@@ -1,9 +1,10 @@
 /** Rules for `dependencies`: each must have responses, and an address that the target gets. */
 
+import { isMap } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn, URL_PARTS, withoutParts } from "../../core/placeholder.ts";
 import { STRIPE_EVENTS, sharedPortIn } from "../../model/target/target-dependencies.ts";
-import { isMap, type Json, mapIn } from "../file-value.ts";
+import { type Json, mapIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { startTexts } from "../start-texts.ts";
 

@@ -1,7 +1,9 @@
 /** Rules for the ground truth: effects and key records, read from a database or over HTTP. */
+
+import { isMap } from "../../core/json.ts";
 import { kindOf } from "../../core/placeholder.ts";
 import { STORES } from "../../stores/list.ts";
-import { isMap, type Json, mapIn, valueIn } from "../file-value.ts";
+import { type Json, mapIn, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { namesGivenToReplicas } from "../start-texts.ts";
 import { usesCompose } from "./compose-rules.ts";

@@ -1,6 +1,8 @@
 /** Rules for `once`, `scheduled`, `caller`, and `winners`. */
+
+import { isMap } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";
-import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "../file-value.ts";
+import { type Json, listIn, mapIn, type Path, valueIn } from "../file-value.ts";
 import { found, type Mistake } from "../mistake.ts";
 import { groupNamesIn, groupsWith, membersOf, sharedStepsOf } from "../related-groups.ts";
 import { namesAt, relatedRules } from "./related-rules.ts";

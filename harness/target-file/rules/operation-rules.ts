@@ -2,9 +2,10 @@
 
 import { contracts } from "../../contracts/list.ts";
 import { isPattern } from "../../core/field.ts";
+import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { operationName } from "../../model/target/target-operation.ts";
-import { isMap, type Json, mapIn, valueIn } from "../file-value.ts";
+import { type Json, mapIn, valueIn } from "../file-value.ts";
 import { formRules } from "../forms.ts";
 import { found, type Mistake } from "../mistake.ts";
 import { bodyOf, matchesBody } from "../request-body.ts";

@@ -1,10 +1,10 @@
 /** Rules for `outcome`: fields of the body, each with another valid value that Idemproof can send. */
 import { fieldIn, isPattern } from "../../core/field.ts";
-import { pointerTo } from "../../core/json.ts";
+import { isMap, pointerTo } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
 import { field } from "../../model/target/schema-text.ts";
-import { isMap, type Json, listIn, mapIn } from "../file-value.ts";
+import { type Json, listIn, mapIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { bodyOf, bodyText } from "../request-body.ts";
 

@@ -1,8 +1,9 @@
 /** What the queries under `rules` must look like. Only their database can find their other mistakes. */
 
+import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { statementOf } from "../../model/target/rule-sql.ts";
-import { isMap, type Json, mapIn, valueIn } from "../file-value.ts";
+import { type Json, mapIn, valueIn } from "../file-value.ts";
 import { found, type Mistake } from "../mistake.ts";
 import type { YamlSource } from "../text/yaml-source.ts";
 

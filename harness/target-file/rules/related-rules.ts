@@ -1,9 +1,9 @@
 /** Rules for `related`: the members of a group are known, and all of them name its object. */
-import { stepsOf } from "../../core/json.ts";
+import { isMap, stepsOf } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { GROUP_LISTS } from "../../model/target/related.ts";
-import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "../file-value.ts";
+import { type Json, listIn, mapIn, type Path, valueIn } from "../file-value.ts";
 import { found, type Mistake } from "../mistake.ts";
 import {
   groupNamesIn,

@@ -1,8 +1,9 @@
 /** Rules for the steps of `setup` and the names that they give, for callers, operations, deliveries, and groups. */
 import { isPattern } from "../../core/field.ts";
+import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { stepCommandProblems } from "../commands.ts";
-import { isMap, type Json, mapIn, type Path, valueIn } from "../file-value.ts";
+import { type Json, mapIn, type Path, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { membersOf, pathOfMember } from "../related-groups.ts";
 

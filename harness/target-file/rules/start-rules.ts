@@ -1,8 +1,9 @@
 /** Rules for how Idemproof reaches a target: it starts the target, or the target is already running. */
 
+import { isMap } from "../../core/json.ts";
 import { nearestName } from "../../core/nearest-name.ts";
 import { takesOnlyMessages } from "../deliveries.ts";
-import { isMap, type Json, valueIn } from "../file-value.ts";
+import { type Json, valueIn } from "../file-value.ts";
 import { found, type Mistake } from "../mistake.ts";
 import { namesGivenToReplicas } from "../start-texts.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";

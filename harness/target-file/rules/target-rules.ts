@@ -3,9 +3,10 @@
  * its author wrote it. It skips what the schema finds wrong, so that all mistakes are reported at once.
  */
 
+import { isMap } from "../../core/json.ts";
 import { commandRules } from "../commands.ts";
 import { deliveryRules } from "../deliveries.ts";
-import { isMap, type Json, mapIn, type Path } from "../file-value.ts";
+import { type Json, mapIn, type Path } from "../file-value.ts";
 import { callerFormRules, formRules } from "../forms.ts";
 import type { Mistake } from "../mistake.ts";
 import { isOnlyMember } from "../related-groups.ts";

@@ -1,6 +1,8 @@
 /** Rules for other bodies of one operation: equal spellings, pairs that look alike, and an invalid body. */
+
+import { isMap } from "../../core/json.ts";
 import { variedText } from "../../model/target/payload.ts";
-import { isMap, type Json, listIn, type Path } from "../file-value.ts";
+import { type Json, listIn, type Path } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { bodyOf, bodyText, matchesBody } from "../request-body.ts";
 

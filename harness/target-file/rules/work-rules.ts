@@ -1,5 +1,7 @@
 /** Rules for the key `work`. */
-import { isMap, type Json, mapIn } from "../file-value.ts";
+
+import { isMap } from "../../core/json.ts";
+import { type Json, mapIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 
 /** Only the compose file knows its services, so those are checked when it is read. */

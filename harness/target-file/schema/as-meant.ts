@@ -3,7 +3,7 @@
  * one reading, this gives it that reading. Bodies and variables take any value, so they stay as they are.
  */
 import { msWithUnit } from "../../core/duration.ts";
-import { isMap } from "../file-value.ts";
+import { isMap } from "../../core/json.ts";
 import { isDurationKey } from "./durations.ts";
 import { type Form, formsAt, isList } from "./form.ts";
 

@@ -1,5 +1,5 @@
 /** Reports print a key with its path, as in `tables.count: [fees]`. Such a line may be pasted into a target file as it is. */
-import { isMap } from "../file-value.ts";
+import { isMap } from "../../core/json.ts";
 
 export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "dependencies"];
 const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);

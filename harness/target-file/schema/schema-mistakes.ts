@@ -3,8 +3,9 @@
  * reaches the author of the file.
  */
 import type { z } from "zod";
+import { isMap } from "../../core/json.ts";
 import { nearestName, suggestion } from "../../core/nearest-name.ts";
-import { isMap, valueIn } from "../file-value.ts";
+import { valueIn } from "../file-value.ts";
 import { found, foundAt, type Mistake } from "../mistake.ts";
 import { isDurationKey } from "./durations.ts";
 import { type Form, formsAt, namesIn } from "./form.ts";

@@ -1,6 +1,8 @@
 /** Files that people pass by mistake, and characters that come along when they copy an example. */
+
+import { isMap } from "../../core/json.ts";
 import { warn } from "../../core/warning.ts";
-import { isMap, type Path } from "../file-value.ts";
+import type { Path } from "../file-value.ts";
 import { lineOf, type Mistake } from "../mistake.ts";
 import type { ProblemAtOffset } from "./yaml-references.ts";
 

@@ -1,7 +1,7 @@
 /** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
 
-import { parseJson } from "../../../core/json.ts";
-import { isMap, ranked } from "../../../detect/sample.ts";
+import { isMap, parseJson } from "../../../core/json.ts";
+import { ranked } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { schemaScript } from "../databases/sql-files.ts";
 import { nodeCommands } from "../documented-commands.ts";

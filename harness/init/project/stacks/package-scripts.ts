@@ -1,6 +1,5 @@
 /** The scripts of package.json that a command runs, for the plan of `init`. */
-import { parseJson } from "../../../core/json.ts";
-import { isMap } from "../../../detect/sample.ts";
+import { isMap, parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { isHarmless, namesSecret, upperName } from "../settings/env-values.ts";
 

@@ -1,5 +1,5 @@
 /** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
-import { isPattern } from "../../../model/run/writes.ts";
+import { sqlWritesIn } from "../../remarks/watched.ts";
 import type { Report } from "../../report.ts";
 
 export type Evidence = Pick<Report, "watched" | "orders"> & {
@@ -11,8 +11,8 @@ const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|r
 /** The SQL table in which the service keeps its keys. */
 export function keyTableIn({ watched }: Evidence): string | undefined {
   // A column has the name of its table at the start, so the table comes first.
-  const names = watched?.footprints?.flatMap(({ name, role }) => (role === "key record" ? name : []));
-  return names?.sort().find((name) => !isPattern(name));
+  const names = sqlWritesIn(watched).flatMap(({ name, role }) => (role === "key record" ? name : []));
+  return names.sort()[0];
 }
 
 /** A name that suggests an operation on something that exists. */
@@ -27,7 +27,7 @@ export function seesStatements({ watched, orders = [] }: Evidence): boolean {
 
 /** The service wrote to MySQL or SQLite. */
 export function usesOtherDatabase({ watched, scenarios = [] }: Evidence): boolean {
-  const hasRows = (watched?.footprints ?? []).some(({ name }) => !isPattern(name));
+  const hasRows = sqlWritesIn(watched).length > 0;
   return hasRows && scenarios.some(({ skipKind }) => skipKind === "no-postgres");
 }
 

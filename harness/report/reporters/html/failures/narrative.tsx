@@ -1,9 +1,9 @@
 /** Describes what the clients sent, what they got, and what the ground truth shows. It never says why. */
 
 import type { ComponentChildren } from "preact";
-import { olderAmounts } from "../../../../model/run/older-files.ts";
 import { changedFields } from "../../../failures/request-difference.ts";
 import type { InvariantId, Story, StoryRequest } from "../../../failures/story.ts";
+import { totalOf } from "../../../older-report.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { counted } from "../../counted.ts";
 import { pluralOf, storedOf } from "../nouns.ts";
@@ -107,7 +107,7 @@ function lost({ kind }: ReportedViolation, story: Story): string {
 }
 
 function wrongTotal(violation: ReportedViolation): string | null {
-  const { what, found, due } = violation.measure?.due === undefined ? olderAmounts(violation) : violation.measure;
+  const { what, found, due } = totalOf(violation);
   return what === undefined ? null : `At the end, ${what} is ${found} instead of ${due}`;
 }
 
