@@ -112,3 +112,33 @@ test("more keys than usual with different bodies are never a pass", () => {
 test("a client that tells nothing is never a pass", () => {
   expect(withResult("inconclusive", [{ sent: [{}], told: null }])).toEqual(["outcome-is-told"]);
 });
+
+test.each<[string, string, string, Sent[]]>([
+  ["a malformed key", "fail", "key-is-sent", [{ isMalformed: true }]],
+  [
+    "a corrected request under the key of a refusal",
+    "pass",
+    "one-operation-per-key",
+    [REFUSED, { fingerprint: "other" }],
+  ],
+  [
+    "an early retry after a restart",
+    "skip",
+    "retry-after-is-obeyed",
+    [{ ...OUTAGE, retryAfterMs: 60_000 }, { life: 1 }],
+  ],
+  [
+    "a refused request that comes again after a restart",
+    "pass",
+    "final-answers-are-final",
+    [REFUSED, { ...REFUSED, life: 1 }],
+  ],
+  [
+    "a retry that crosses a slow refusal",
+    "pass",
+    "final-answers-are-final",
+    [{ ...REFUSED, disturbance: "slow" }, REFUSED],
+  ],
+])("%s is a %s of %s", (_, result, id, sent) => {
+  expect(withResult(result, [{ sent }])).toContain(id);
+});

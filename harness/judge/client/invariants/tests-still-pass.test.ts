@@ -15,3 +15,11 @@ test.each<[string, Sent, string[]]>([
   const verdict = testsStillPass.check(conductOf(clientSketch([{ sent, told: "error" }, { sent: usual }])));
   expect(verdict).toMatchObject({ result: "fail", violations: [{ attempts }] });
 });
+
+test("tests that also fail without duplicates prove nothing", () => {
+  const history = clientSketch([
+    { sent: [{ disturbance: "copy-later" }], told: "error" },
+    { sent: [{}], told: "error" },
+  ]);
+  expect(testsStillPass.check(conductOf(history)).result).toBe("inconclusive");
+});
