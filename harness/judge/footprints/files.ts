@@ -10,7 +10,7 @@ import {
   type Trait,
   writeOf,
 } from "../../model/run/writes.ts";
-import { senseOfTable } from "./usual-names.ts";
+import { isNamedAsBookkeeping } from "./usual-names.ts";
 
 type Place = Site & { readonly traits: ReadonlySet<Trait> };
 
@@ -37,7 +37,7 @@ export function isStrayFile(site: Site, samples: readonly Sample[]): boolean {
 
 /** A line of a log or a file of a cache can hold all that an effect holds. Its name turns a failure into a question. */
 export function isNamedAsSideFile({ table }: Site): boolean {
-  return isFile(table) && ["log", "housekeeping", "keys"].includes(senseOfTable(table));
+  return isFile(table) && isNamedAsBookkeeping(table);
 }
 
 /** Why the changes that name no operation could not be counted. Null: the folder is not the reason. */

@@ -4,7 +4,7 @@
  */
 import { isInRedis } from "../../model/run/writes.ts";
 import { areTogether, type Measure } from "./measures.ts";
-import { senseOfColumn, senseOfTable } from "./usual-names.ts";
+import { isNamedAsBookkeeping, senseOfColumn, senseOfTable } from "./usual-names.ts";
 
 type Guessed = Measure & { readonly isWrittenByRefused: boolean; readonly isRepeatedUnprovoked: boolean };
 
@@ -44,7 +44,7 @@ export function mayBeGuessed(measure: Guessed): boolean {
   // Most keys of Redis are no effects, so only the name of a quantity counts there.
   if (isInRedis(measure) && (kind !== "sum" || measure.isTemporary || !isQuantity(measure))) return false;
   if (unit === null || isUneven || isRepeatedUnprovoked || traits.has("untied") || traits.has("request")) return false;
-  if (["keys", "log", "housekeeping"].includes(senseOfTable(table)) || traits.has("key-columns")) return false;
+  if (isNamedAsBookkeeping(table) || traits.has("key-columns")) return false;
   return kind !== "sum" || senseOfColumn(column ?? "") !== "bookkeeping";
 }
 

@@ -1,9 +1,11 @@
 /** Finds a write that is there, but larger or smaller than that of an equal request. */
+
 import type { Tally } from "../../model/run/tally.ts";
 import { lineFor, rowWordsOf, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { offsetRowsOf, unusualRowsOf } from "./row-states.ts";
+import { hasRow } from "./row-writes.ts";
 import { amountOf, isNear } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -34,9 +36,7 @@ export function otherAmountAt(part: Part, use: WrittenUse, footprint: Footprint,
 
 /** One acknowledged execution of the plain request. The rows of a failed attempt bring their own lines and sums. */
 function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): boolean {
-  const payload = use.attempts[0]?.attempt.payload;
-  if (!use.isComparable || use.hasRival || use.due.length !== 1 || (payload?.kind === "original" && payload.row))
-    return false;
+  if (!use.isComparable || use.hasRival || use.due.length !== 1 || hasRow(use)) return false;
   if ((part.isPerAttempt && use.attempts.length > 1) || part.isRestless) return false;
   const own = isOfOwnRows(part, parts)
     ? parts.filter(({ kind, table }) => kind === "rows" && table === part.table)

@@ -144,8 +144,8 @@ function isLog(measure: Facts): boolean {
 }
 
 /** What expires is a cache, a lock, or a rate limit. Only a steady count of operations or amounts may be a quota. */
-function isCache({ isTemporary, kind, traits, isPerAttempt, isOptional, isUneven, unit }: Measure): boolean {
-  const isSteady = !isPerAttempt && !isOptional && !isUneven && unit !== null;
+function isCache({ isTemporary, kind, traits, isPerAttempt, isUneven, unit }: Measure): boolean {
+  const isSteady = !isPerAttempt && !isUneven && unit !== null;
   return isTemporary && !(kind === "sum" && (isSteady || traits.has("amount")));
 }
 

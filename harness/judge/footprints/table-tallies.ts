@@ -43,7 +43,6 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const isKeyRecord =
       part.role === "key record" &&
       part.kind === "rows" &&
-      !part.isPerAttempt &&
       // A lock is taken again after each failure.
       !part.isTemporary &&
       !(part.isTransient && isInRedis(part)) &&
@@ -64,9 +63,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const mayCountTries =
       use.mayHaveFailed && part.kind === "sum" && part.unit === 1 && isOfOwnRows(part, footprint.parts);
     const isDoubtful =
-      booking?.isDoubtful ||
-      (!isMain && mayCountTries) ||
-      (!isMain && isMissing && mayRightlyLack(part, use, footprint));
+      booking?.isDoubtful || mayCountTries || (!isMain && isMissing && mayRightlyLack(part, use, footprint));
     // What a job writes about every sample, it must write about this operation. A cursor moves once for a whole batch.
     // A crash may take the buffer of a file with it.
     const isAboutIt =
@@ -196,7 +193,7 @@ function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNull
   const { name, kind, unit } = part;
   const write = writeOf(part, use.writes);
   const executions = part.bookings === null ? null : Math.min(least, most);
-  if (unit === null || part.isOptional) {
+  if (unit === null) {
     const found = (write?.commits ?? 0) + (part.bookings?.get(use)?.surplus ?? 0);
     const commits = executions === null || part.isOptional ? found : executions * part.commits;
     return { what: `the number of changes to ${name}`, expected: String(part.commits), found: String(commits) };

@@ -49,7 +49,9 @@ export function senseOfColumn(column: string): "bookkeeping" | "quantity" | "non
 
 /** Each try of a request may rightly add to such a table. */
 export function isRecordTable(table: string): boolean {
-  return (
-    ["keys", "log", "housekeeping"].includes(senseOfTable(table)) || /webhook_?(event|receipt)|processed/i.test(table)
-  );
+  return isNamedAsBookkeeping(table) || /webhook_?(event|receipt)|processed/i.test(table);
+}
+
+export function isNamedAsBookkeeping(table: string): boolean {
+  return ["keys", "log", "housekeeping"].includes(senseOfTable(table));
 }

@@ -176,15 +176,12 @@ function isKeptByJson(value: number): boolean {
 
 const TIME = /^\s*\d{4}-\d\d-\d\d[T ]\d\d:\d\d/;
 
-/** Up to this many effects, a linear search is faster than an index. */
-const FEW_EFFECTS = 3;
-
 /** The effects of one marker, indexed by value, so that a key with many effects is checked in one pass. */
 class EffectIndex {
   readonly columns: readonly string[];
   readonly #effects: readonly Effect[];
   #times: readonly string[] | null = null;
-  /** Built on first use, because most markers have few effects. */
+  /** Built on first use, because most responses take the fast path. */
   #byColumns: Map<string, ReadonlySet<string>> | null = null;
 
   constructor(effects: readonly Effect[], foreign: readonly string[] = []) {
@@ -216,9 +213,6 @@ class EffectIndex {
 
   holds(shown: ReadonlyMap<string, string>): boolean {
     const columns = [...shown.keys()];
-    if (this.#effects.length <= FEW_EFFECTS) {
-      return this.#effects.some((effect) => columns.every((name) => same(shown.get(name), effect.columns[name])));
-    }
     const id = JSON.stringify(columns);
     this.#byColumns ??= new Map();
     const known = this.#byColumns.get(id) ?? new Set(this.#effects.map((effect) => signature(effect.columns, columns)));
@@ -235,10 +229,6 @@ class EffectIndex {
 
 function signature(values: Readonly<Record<string, string>>, columns: readonly string[]): string {
   return JSON.stringify(columns.map((column) => canonical(values[column] ?? "")));
-}
-
-function same(one = "", other = ""): boolean {
-  return one === other || canonical(one) === canonical(other);
 }
 
 /** The same text for all ways to write a value: `10`, `10.0` and `1e1`; `USD` and `usd `. */

@@ -136,8 +136,6 @@ function laterOperations(
 ): readonly LaterOperation[] {
   if (history.contract.afterRetention === "undocumented") return [];
   const pause = retention + AFTER_RETENTION_MS * 1000;
-  // Fast path: most keys are never idle for that long, so no new use begins after the original.
-  if (!wasLeftAlone(group, pause) && original.invokedAt <= original.completedAt) return [];
   const seen = new Set([original.attempt.operation]);
   const later: LaterOperation[] = [];
   for (const uses of usesOf(group, pause)) {
@@ -162,17 +160,6 @@ function usesOf({ attempts }: KeyGroup, pause: Micros): readonly (readonly Recor
     usedUntil = Math.max(usedUntil, useEndOf(one));
   }
   return uses;
-}
-
-function wasLeftAlone({ attempts }: KeyGroup, pause: Micros): boolean {
-  let usedUntil = Infinity;
-  for (const one of attempts) {
-    if (one.outcome.kind === "refused") continue;
-    if (one.invokedAt > usedUntil + pause) return true;
-    usedUntil = usedUntil === Infinity ? useEndOf(one) : Math.max(usedUntil, useEndOf(one));
-    if (usedUntil === Infinity) return false;
-  }
-  return false;
 }
 
 /** An attempt without a response may still hold the key. */

@@ -12,7 +12,7 @@ import { faultsNear } from "../evidence/effects/work-doubt.ts";
 import { isSuccess } from "../evidence/responses/responses.ts";
 import { neededChoices, safeChoices } from "../ledger/call-questions.ts";
 import { markerChoices } from "../ledger/marker-choices.ts";
-import type { Place, Victim } from "./place.ts";
+import { allExcused, type Place, type Victim } from "./place.ts";
 import { type CallVictim, withPlantedCalls } from "./planted-calls.ts";
 
 interface Candidate extends CallVictim {
@@ -79,8 +79,7 @@ function placeOf(recorded: RunHistory, operation: string, site: CallSite, candid
 }
 
 function safePlace(operation: string, name: string): Place {
-  const excuse = "safe to repeat, so not counted";
-  const excuses = { second: excuse, missing: excuse, "wrong-amount": excuse };
+  const excuses = allExcused("safe to repeat, so not counted");
   return { operation, name, excuses, choices: [], victims: [], plant: () => null };
 }
 

@@ -13,8 +13,7 @@ import { mayTakeOtherWay } from "../trials/related/related-rule.ts";
 import { doneIn, hasStaleEvents, mayBeSkipped } from "../trials/related/related-sequences.ts";
 import { answersFor, sentIn } from "../trials/related/related-tallies.ts";
 import { copiedColumns, excusesAfter, itemsOf, keylessVictims, shareIn } from "./keyless-defects.ts";
-import type { Defect, Place, Victim } from "./place.ts";
-import { FACTORS } from "./place.ts";
+import { allExcused, type Defect, FACTORS, type Place, type Victim } from "./place.ts";
 
 const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "row" };
 
@@ -99,7 +98,7 @@ function victimsOf(evidence: GroupEvidence, measure: Measure): readonly RelatedT
 
 function excusesOf(evidence: GroupEvidence, measure: Measure, [trial]: readonly RelatedTrial[]): Place["excuses"] {
   const { role, seen } = evidence.roleOf(measure);
-  if (role === "log" || role === "ignored") return { second: seen, missing: seen, "wrong-amount": seen };
+  if (role === "log" || role === "ignored") return allExcused(seen);
   if (measure.isDoneBySetup) return { missing: "the setup writes it", "wrong-amount": "the setup writes it" };
   if (measure.isSometimes) return { missing: "allowed by the file" };
   if (evidence.group.kind !== "same" || trial === undefined) return {};

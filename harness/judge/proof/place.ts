@@ -40,3 +40,7 @@ export type PlaceFinder = (recorded: RunHistory, tallied: RunHistory) => readonl
 
 /** What each defect multiplies an effect by. */
 export const FACTORS: Readonly<Record<Defect, number>> = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR };
+
+export function allExcused(reason: string): Place["excuses"] {
+  return { second: reason, missing: reason, "wrong-amount": reason };
+}

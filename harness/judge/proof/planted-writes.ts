@@ -14,7 +14,7 @@ export function withPlantedWrites(
   uses: readonly WrittenUse[],
 ): TableReading | null {
   const tied = uses.flatMap(({ reference, writes }) => {
-    const planted = writeOf(site, writes) && withDefect(writes, site, defect);
+    const planted = withDefect(writes, site, defect);
     return planted ? { references: [reference], writes: planted } : [];
   });
   let untied = reading.untied ?? [];

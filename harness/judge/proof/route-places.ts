@@ -15,7 +15,7 @@ import { amountsIn, isOtherAmount } from "../trials/restored/cell-senses.ts";
 import { cleanOf } from "../trials/restored/right-ends.ts";
 import { assessmentsOf, choicesAt } from "../trials/restored/route-tallies.ts";
 import { isBookkeepingBesideEffect, isListedIn, isOfEachTry, isRecordBesideEffect } from "../trials/restored/weight.ts";
-import type { Defect, Place } from "./place.ts";
+import { allExcused, type Defect, type Place } from "./place.ts";
 
 export function routePlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
@@ -69,19 +69,18 @@ function victimsIn(group: RestoredGroup): ReadonlyMap<RestoredTrial, readonly St
 }
 
 function excusesOf(group: RestoredGroup, write: StateDifference): Place["excuses"] {
-  const all = (reason: string) => ({ second: reason, missing: reason, "wrong-amount": reason });
-  if (isListedIn(group.rules.ignore, write)) return all("allowed by the file");
+  if (isListedIn(group.rules.ignore, write)) return allExcused("allowed by the file");
   if (isBookkeepingBesideEffect(group, write) && !group.rules.count.includes(siteOfDifference(write)))
-    return all("it looks like a count of tries or a sort order, so a difference is a note");
+    return allExcused("it looks like a count of tries or a sort order, so a difference is a note");
   if (isRecordBesideEffect(group, write) && !isListedIn(group.rules.count, write))
-    return all("it looks like a log, a cache, or a record of keys, so a difference is a note");
+    return allExcused("it looks like a log, a cache, or a record of keys, so a difference is a note");
   if (
     isOfEachTry(group, write.change.place) &&
     !(group.name in group.restored.onceBy) &&
     !isListedIn(group.rules.count, write)
   )
-    return all("a repeat that does no other work writes it too");
-  if (group.restored.varying[siteOfDifference(write)]) return all("each clean play writes another value");
+    return allExcused("a repeat that does no other work writes it too");
+  if (group.restored.varying[siteOfDifference(write)]) return allExcused("each clean play writes another value");
   const isAdded = write.change.kind === "insert" || write.change.kind === "call" || isOtherAmount(write);
   return {
     ...(!isAdded && { second: "a second write leaves the same state" }),

@@ -10,7 +10,7 @@ import type { Footprint, Part } from "../footprints/roles.ts";
 import { unusualRowsOf } from "../footprints/row-states.ts";
 import { amountInWords } from "../footprints/summary.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
-import type { Defect, Place, Victim } from "./place.ts";
+import { allExcused, type Place, type Victim } from "./place.ts";
 import { withPlantedWrites } from "./planted-writes.ts";
 
 interface Sent {
@@ -93,17 +93,16 @@ function excusesOf(
   { role, table, isOptional, isTemporary, isSeenJob, unit, traits }: Part,
   { records }: TableRules,
 ): Place["excuses"] {
-  const always = (why: string): Record<Defect, string> => ({ second: why, missing: why, "wrong-amount": why });
   switch (role) {
     case "ignored":
-      return always("ignored by the file");
+      return allExcused("ignored by the file");
     case "log":
-      if (isSeenJob) return always("a job, whose work is judged");
-      return always(isTemporary ? "it expires, as a cache does" : "a log of requests");
+      if (isSeenJob) return allExcused("a job, whose work is judged");
+      return allExcused(isTemporary ? "it expires, as a cache does" : "a log of requests");
     case "background":
-      return always(traits.has("shared-folder") ? SHARED : "it also changes without a request");
+      return allExcused(traits.has("shared-folder") ? SHARED : "it also changes without a request");
     case "key record":
-      return always(
+      return allExcused(
         records.includes(baseNameOf(table)) ? "the key records of the file" : "ignored: it stores the idempotency keys",
       );
     default:
