@@ -348,3 +348,13 @@ test("the question about a flood of mails offers a marker in each steady text of
     'operations.create.request.body.mail.subject: "Winter sale ${operation}"',
   ]);
 });
+
+test.each<[string, OutboundCall]>([
+  ["failed", charge(35, { result: "read", route: "GET /", cut: "before" })],
+  ["went to another dependency", mail(35, { result: "read", route: "GET /" })],
+  ["came before the first call", charge(5, { result: "read", route: "GET /" })],
+])("a read that %s does not allow a new provider key", (_, read) => {
+  const calls = [charge(10, { result: "failed" }), read, charge(40, { key: "other" })];
+  calls.sort((one, other) => one.at - other.at);
+  expect(judged(retried(), calls).kinds).toEqual(["changed-key"]);
+});

@@ -32,3 +32,22 @@ test("a 429 is stored if it outlasts its own Retry-After while a new key succeed
   expect(found(retried(30, 201))).toEqual([]);
   expect(found(retried(1, 503))).toEqual([]);
 });
+
+test.each([
+  [500, 500],
+  [409, 409],
+])("a %i and then a %i are not a stored throttle", (first, last) => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, answer(first, "{}", { "retry-after": "1" }))
+    .attempt(other, 1_500, 1_520, answer(201))
+    .attempt({}, 1_600, 1_620, answer(last));
+  expect(found(sketch)).toEqual([]);
+});
+
+test.each([5, 1_700])("a success at %i ms, outside the wait, does not show that the limit had ended", (at) => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, wait(1))
+    .attempt(other, at, at + 2, answer(201))
+    .attempt({}, 1_600, 1_620, wait(1));
+  expect(found(sketch)).toEqual([]);
+});

@@ -45,3 +45,15 @@ test("a state with a surplus is a duplicate, one that lacks something is a loss,
   const states = [WEIGHTS.equal, WEIGHTS.surplus, WEIGHTS.lacking, WEIGHTS.awaited];
   expect(states.map((one) => worstOf("success", [{ ...tally(1), ...one }]))).toEqual(["fine", "twice", "lost", "fine"]);
 });
+
+test("a refusal beside a success is wrong, unless the effect is known to be missing", () => {
+  const harms = (...tallies: Tally[]) =>
+    harmsOf({ told: "success-and-refusal", must: 1, may: 1, accepted: 0, tallies });
+  expect(harms()).toEqual(["wrong-answer"]);
+  expect(harms(tally(1), tally(0))).toEqual(["lost", "wrong-answer"]);
+  expect(harms(tally(0))).toEqual(["lost"]);
+});
+
+test("without a count, a refusal after a failure is not called untrue", () => {
+  expect(worstOf("refusal-after-failure", [])).toBe("fails-for-good");
+});

@@ -86,3 +86,17 @@ test("spellings of one value say the same, and values that differ do not", () =>
     }),
   );
 });
+
+test("an unreadable replay differs from JSON in either order, and a truncated one is not unreadable", () => {
+  const json = answered('{"id":1}');
+  const digested = (text: string): Responded => ({ ...json, body: { ...body(text), digest: "d" } });
+  expect(difference(json, digested("\u001f"), strict, [])?.what).toContain("unreadable");
+  expect(difference(digested("\u001f"), json, strict, [])?.what).toContain("unreadable");
+  expect(difference(json, digested('{"id":'), strict, [])?.what).not.toContain("unreadable");
+});
+
+test("long bodies with one start say the same only if their digests are equal", () => {
+  const digested = (digest: string): Body => ({ ...body(long), digest });
+  expect(saySame(digested("a"), digested("a"))).toBe(true);
+  expect(saySame(digested("a"), digested("b"))).toBe(false);
+});
