@@ -12,7 +12,7 @@ export interface Span {
 export type Spans = readonly Span[];
 
 export function spansOf(spans: readonly Span[]): Spans {
-  const sorted = isSorted(spans) ? spans : [...spans].sort((one, other) => one.from - other.from);
+  const sorted = spans.toSorted((one, other) => one.from - other.from);
   const apart: Span[] = [];
   for (const { from, until } of sorted) {
     const last = apart.at(-1);
@@ -20,10 +20,6 @@ export function spansOf(spans: readonly Span[]): Spans {
     else if (until > last.until) apart[apart.length - 1] = { from: last.from, until };
   }
   return apart;
-}
-
-function isSorted(spans: readonly Span[]): boolean {
-  return spans.every(({ from }, index) => index === 0 || from >= (spans[index - 1]?.from ?? from));
 }
 
 /** The last span that overlaps the attempt, or null. */

@@ -100,11 +100,9 @@ function hasChangedPayload(history: History, { use: { operations, attempts }, ca
  * if the calls before it are older than its lag.
  */
 function openKeys({ run }: History, calls: RouteCalls["calls"], all: readonly OutboundCall[]): number {
-  const closed = new Set(calls.filter(({ result }) => ["declined", "refused"].includes(result)).map(({ key }) => key));
-  const open = calls.filter(({ key, result }) =>
-    key === null ? result !== "declined" && result !== "refused" : !closed.has(key),
-  );
-  const keys = new Set(open.map((call) => call.key ?? call));
+  const isClosed = ({ result }: OutboundCall): boolean => result === "declined" || result === "refused";
+  const closed = new Set(calls.filter(isClosed).map((call) => call.key ?? call));
+  const keys = new Set(calls.map((call) => call.key ?? call).filter((key) => !closed.has(key)));
   const { dependency, at } = calls[0];
   const lagMicros = (run.dependencies?.[dependency]?.searchLagMs ?? 0) * 1000;
   const isStale = (read: OutboundCall): boolean =>

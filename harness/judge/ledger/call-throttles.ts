@@ -66,7 +66,7 @@ function storedAnswer(
   call: OutboundCall,
 ): FinalThrottle["witnesses"] | null {
   const last = attempts.at(-1);
-  if (last === undefined || last === first || !hasResponse(first) || !hasResponse(last)) return null;
+  if (last === undefined || !hasResponse(first) || !hasResponse(last)) return null;
   const { status } = first.outcome;
   if (last.outcome.status !== status || !mustNotLast(history, last)) return null;
   const isOver = last.invokedAt > first.completedAt + waitOf(first);

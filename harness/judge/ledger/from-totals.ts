@@ -64,5 +64,6 @@ function plainTotalsOf(history: History, { operations, attempts }: ReferenceUse)
 }
 
 function isNothing(value: string): boolean {
-  return value === "" || Number(value) === 0;
+  // An empty text is zero too.
+  return Number(value) === 0;
 }

@@ -89,7 +89,7 @@ function isRejectedPermanently(history: History, recorded: Recorded): boolean {
 function mayHaveExecuted(history: History, recorded: Recorded): boolean {
   if (jobOf(history, recorded)?.ending === "failed") return false;
   if (recorded.outcome.kind === "refused" || isKeyRefused(history.contract, recorded)) return false;
-  if (isSuccess(history, recorded) || !hasResponse(recorded) || hasLeftItsKey(history.contract, recorded)) return true;
+  if (hasLeftItsKey(history.contract, recorded)) return true;
   if (isConflict(history.contract, recorded) && mayFinishLater(history, recorded)) return true;
   return !isRejected(history, recorded);
 }

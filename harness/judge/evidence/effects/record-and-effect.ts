@@ -56,7 +56,7 @@ export const subjectsOf = oncePerHistory((history): readonly Subject[] => {
   const { retentionMs } = history.contract;
   const users = groupsByReference(history);
   return groupsWithOwnKey(history).flatMap((group) => {
-    const references = referencesOf(group);
+    const references = [...new Set(group.kinds.map(({ reference }) => reference))];
     const [first] = group.attempts;
     if (first === undefined || group.kinds.some(interferes)) return [];
     if (references.some((reference) => users.get(reference) !== group)) return [];
@@ -82,12 +82,6 @@ function groupsByReference({ groups, operations }: History): ReadonlyMap<string,
     }
   }
   return users;
-}
-
-function referencesOf({ kinds }: KeyGroup): readonly string[] {
-  const references: string[] = [];
-  for (const { reference } of kinds) if (!references.includes(reference)) references.push(reference);
-  return references;
 }
 
 /** The attempt interferes with the idempotency layer on purpose. */

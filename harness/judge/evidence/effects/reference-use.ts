@@ -3,6 +3,7 @@
  * keys) may take effect once each, and are judged together.
  */
 
+import { grouped } from "../../../core/grouped.ts";
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
@@ -51,14 +52,8 @@ export function isCompensated({ kinds }: OperationRecord): boolean {
 
 /** Without the requests that fail by design: `call-refunds.ts` counts those. */
 export const referenceUses = oncePerHistory((history): readonly ReferenceUse[] => {
-  const groups = new Map<string, OperationRecord[]>();
-  for (const operation of history.operations) {
-    if (isCompensated(operation)) continue;
-    const known = groups.get(operation.reference);
-    if (known) known.push(operation);
-    else groups.set(operation.reference, [operation]);
-  }
-  return [...groups].map(([reference, operations]) => ({
+  const ordinary = history.operations.filter((operation) => !isCompensated(operation));
+  return [...grouped(ordinary, ({ reference }) => reference)].map(([reference, operations]) => ({
     reference,
     operations,
     attempts: attemptsOf(operations),
@@ -74,18 +69,11 @@ function attemptsOf(operations: readonly OperationRecord[]): readonly Recorded[]
 /** Markers whose requests may correctly get the response of another request with the same key. */
 export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<string> => {
   if (refusesOtherPayloads(contract) && separatesEverything(contract, groups)) return new Set();
-  const byKey = new Map<string, { groups: number; readonly references: Set<string> }>();
-  for (const group of groups) {
-    const key = keyIdentity(contract, group);
-    const use = byKey.get(key) ?? { groups: 0, references: new Set() };
-    byKey.set(key, use);
-    use.groups += 1;
-    for (const { reference } of group.kinds) use.references.add(reference);
-  }
-  const others = [...byKey.values()].filter(
-    (use) => use.references.size > 1 && (use.groups > 1 || !refusesOtherPayloads(contract)),
-  );
-  return new Set(others.flatMap(({ references }) => [...references]));
+  const others = [...grouped(groups, (group) => keyIdentity(contract, group)).values()].flatMap((same) => {
+    const references = new Set(same.flatMap(({ kinds }) => kinds.map(({ reference }) => reference)));
+    return references.size > 1 && (same.length > 1 || !refusesOtherPayloads(contract)) ? [...references] : [];
+  });
+  return new Set(others);
 });
 
 /**

@@ -82,7 +82,7 @@ function blamesFor(found: RuleRows, subjects: readonly Subject[], first: string)
     const mentions = mentionsIn([{ table, rows: [row] }]);
     const named = namedBy(mentions, begun, active);
     const by = named ? "name" : suspects.length > 0 ? "time" : "none";
-    return { row, by, subject: named ?? likeliest(mentions, suspects) } as const;
+    return { row, by, subject: named ?? likeliest(suspects) } as const;
   });
   return [...grouped(blames, ({ by, subject }) => `${by} ${subject?.marker}`).values()].map((same, _, all): Blame => {
     const [{ by, subject }] = same;
@@ -119,14 +119,9 @@ function namedBy(row: Mentions, begun: readonly Subject[], active: readonly Subj
   return owners.toSorted((one, other) => one.until - other.until).at(-1);
 }
 
-/** Small numbers prove nothing, but they choose the better example. So do the scenario that ran last, and retries. */
-function likeliest(row: Mentions, suspects: readonly Subject[]): Subject | undefined {
-  const scoreOf = ({ mentions }: Subject): number => [...row.ids].filter((id) => mentions.ids.has(id)).length;
+/** The best example is from the scenario that ran last, and has the most retries. */
+function likeliest(suspects: readonly Subject[]): Subject | undefined {
   const inOrder = suspects.toSorted((one, other) => one.until - other.until);
   const isLast = ({ scenario }: Subject): number => Number(scenario === inOrder.at(-1)?.scenario);
-  return inOrder
-    .toSorted(
-      (one, other) => scoreOf(one) - scoreOf(other) || isLast(one) - isLast(other) || one.attempts - other.attempts,
-    )
-    .at(-1);
+  return inOrder.toSorted((one, other) => isLast(one) - isLast(other) || one.attempts - other.attempts).at(-1);
 }

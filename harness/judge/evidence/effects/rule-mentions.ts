@@ -10,8 +10,6 @@ export interface Mentions {
   readonly objects: ReadonlySet<string>;
   /** Parts of ids in requests and responses that are too long to be equal by chance. */
   readonly longIds: ReadonlySet<string>;
-  /** Ids of any length. */
-  readonly ids: ReadonlySet<string>;
 }
 
 const LONG_WORD = /(?=[a-z]*\d)[a-z\d]{8,}/g;
@@ -30,7 +28,6 @@ export function mentionsIn(found: readonly Pick<RuleRows, "rows" | "table">[]): 
     names: words,
     objects: new Set(ids.flatMap(({ name, value }) => objectOf(name, value))),
     longIds: words,
-    ids: new Set(ids.map(({ value }) => value)),
   };
 }
 
@@ -45,7 +42,6 @@ export function mentionsOf(attempts: readonly Recorded[], wanted: Mentions): Men
     names: among("names", names, longWordsIn),
     objects: among("objects", requests, (text) => pairsIn(text).flatMap(([name, value]) => objectOf(name, value))),
     longIds: among("longIds", all, longWordsIn),
-    ids: among("ids", all, (text) => pairsIn(text).map(([, value]) => value)),
   };
 }
 

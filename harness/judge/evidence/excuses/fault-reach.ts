@@ -2,11 +2,14 @@
  * Decides which attempts a fault can explain. A fault in one operation explains nothing about other operations. A fault
  * in a replica explains only the requests to that replica. A wider excuse would hide defects.
  */
+
+import { grouped } from "../../../core/grouped.ts";
 import { type FaultName, type FaultNature, natureOf } from "../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import { AFTERMATH_MS } from "../../../model/run/tolerances.ts";
 import type { Attempt, Micros } from "../../../model/target/operation.ts";
 import { keyText } from "../keys/key-scope.ts";
+import { oncePerHistory } from "../once.ts";
 import { countUntil, lastTouching, type Span, type Spans, spansOf } from "../spans.ts";
 import { blockedDuring } from "./blocked.ts";
 
@@ -188,16 +191,7 @@ export function killedAt(history: History, { attempt, invokedAt }: Recorded): Mi
   return kills[countUntil(kills, invokedAt, ({ firedAt }) => firedAt)]?.firedAt ?? null;
 }
 
-const kills = new WeakMap<History, ReadonlyMap<number, readonly FaultWindow[]>>();
-
-function killsOf(history: History): ReadonlyMap<number, readonly FaultWindow[]> {
-  const arrangedBefore = kills.get(history);
-  if (arrangedBefore !== undefined) return arrangedBefore;
-  const byReplica = new Map<number, FaultWindow[]>();
-  for (const window of history.faults) {
-    if (ENDINGS.includes(window.fault) && window.replica !== null) add(byReplica, window.replica, window);
-  }
-  for (const windows of byReplica.values()) windows.sort((one, other) => one.firedAt - other.firedAt);
-  kills.set(history, byReplica);
-  return byReplica;
-}
+const killsOf = oncePerHistory(({ faults }) => {
+  const kills = faults.filter(({ fault }) => ENDINGS.includes(fault)).sort((one, other) => one.firedAt - other.firedAt);
+  return grouped(kills, ({ replica }) => replica);
+});

@@ -1,4 +1,5 @@
 /** Finds errors that follow from a request that Idemproof made fail. */
+import { grouped } from "../../../core/grouped.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { RECOVERY_MS } from "../../../model/run/tolerances.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
@@ -16,10 +17,6 @@ export function followsInjectedFailure(history: History, recorded: Recorded): bo
 }
 
 const failingByKey = oncePerHistory(({ attempts, contract }): ReadonlyMap<string, readonly Recorded[]> => {
-  const byKey = new Map<string, Recorded[]>();
-  for (const one of attempts.filter(({ attempt }) => attempt.condition === "fails")) {
-    const key = operationIdentity(contract, one.attempt);
-    byKey.set(key, [...(byKey.get(key) ?? []), one]);
-  }
-  return byKey;
+  const failing = attempts.filter(({ attempt }) => attempt.condition === "fails");
+  return grouped(failing, ({ attempt }) => operationIdentity(contract, attempt));
 });

@@ -5,11 +5,7 @@ export function refusalNotes(history: History): readonly string[] {
   // The trials of a group show what each refusal has left behind.
   if (history.related !== undefined) return [];
   const refusals = history.faults.filter(({ fault, struck }) => fault === "write-refused" && struck !== undefined);
-  return untried(history, refusals);
-}
-
-/** If even the last write that is tried could be refused, the operation may make more. */
-function untried(history: History, refusals: readonly FaultWindow[]): readonly string[] {
+  // If even the last write that is tried could be refused, the operation may make more.
   const last = refusals.find(({ isLastTried }) => isLastTried);
   const [struck] = last === undefined ? [] : meanwhile(history, last);
   if (struck === undefined) return [];

@@ -1,5 +1,6 @@
 /** Finds responses that certainly mean "in progress", together with all attempts that used the same key. */
 
+import { grouped } from "../../../core/grouped.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { undocumented, type Verdict } from "../../../model/run/invariant.ts";
 import type { Contract } from "../../../model/target/contract.ts";
@@ -42,13 +43,7 @@ export function withoutConflicts({ inFlight: { answers } }: Contract): Verdict |
 }
 
 export const keyUses = oncePerHistory((history): readonly KeyUse[] => {
-  const byText = new Map<string, KeyGroup[]>();
-  for (const group of history.groups) {
-    const text = keyText(history.contract, group.key);
-    const known = byText.get(text);
-    if (known) known.push(group);
-    else byText.set(text, [group]);
-  }
+  const byText = grouped(history.groups, ({ key }) => keyText(history.contract, key));
   const shared = attemptsByText(history, byText);
   return [...byText].map(([key, groups]) => keyUse(history, key, groups, shared.get(key) ?? groups[0]?.attempts ?? []));
 });

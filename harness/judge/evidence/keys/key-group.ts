@@ -3,6 +3,7 @@
  * that compare attempts rely on these, so a mistake here causes a false alarm.
  */
 
+import { grouped } from "../../../core/grouped.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { hasOutlivedLease } from "../../../model/run/retry-policy.ts";
 import type { Contract } from "../../../model/target/contract.ts";
@@ -56,18 +57,10 @@ export function keyAsTaken(contract: Contract, key: string): string {
 }
 
 /** Groups by normalized key, including malformed keys. */
-export const groupsByKey = oncePerHistory(arrangedByKey);
-
-function arrangedByKey({ contract, groups }: History): ReadonlyMap<string, readonly KeyGroup[]> {
-  const byKey = new Map<string, KeyGroup[]>();
-  for (const group of groups) {
-    const key = keyAsTaken(contract, group.key);
-    const known = byKey.get(key);
-    if (known) known.push(group);
-    else byKey.set(key, [group]);
-  }
-  return byKey;
-}
+export const groupsByKey = oncePerHistory(
+  ({ contract, groups }): ReadonlyMap<string, readonly KeyGroup[]> =>
+    grouped(groups, ({ key }) => keyAsTaken(contract, key)),
+);
 
 /** Groups with an ordinary key that no other group uses. */
 export const groupsWithOwnKey = oncePerHistory((history): readonly KeyGroup[] => {

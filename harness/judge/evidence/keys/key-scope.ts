@@ -3,6 +3,7 @@
  * says nothing, the target may treat two keys or two requests as one. Assuming otherwise would cause false alarms.
  */
 
+import { grouped } from "../../../core/grouped.ts";
 import type { KeyGroup } from "../../../model/run/history.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { type Attempt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
@@ -62,12 +63,8 @@ function maySeparate(treatment: Contract["scope"]["caller"]): boolean {
 export const ownGroups = oncePerHistory(({ contract, groups }): readonly KeyGroup[] => {
   const ordinary = groups.filter(({ kinds }) => kinds.every(({ malformed }) => malformed === null));
   if (separatesEverything(contract, groups)) return ordinary;
-  const count = new Map<string, number>();
-  for (const group of groups) {
-    const identity = keyIdentity(contract, group);
-    count.set(identity, (count.get(identity) ?? 0) + 1);
-  }
-  return ordinary.filter((group) => count.get(keyIdentity(contract, group)) === 1);
+  const byIdentity = grouped(groups, (group) => keyIdentity(contract, group));
+  return ordinary.filter((group) => byIdentity.get(keyIdentity(contract, group))?.length === 1);
 });
 
 export function separatesEverything({ key, scope }: Contract, groups: readonly KeyGroup[]): boolean {

@@ -3,6 +3,7 @@
  * progress", and later one of them succeeded, so it had taken over the lease.
  */
 
+import { grouped } from "../../../core/grouped.ts";
 import type { Effect } from "../../../model/run/event.ts";
 import type { FaultWindow, History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import type { Micros } from "../../../model/target/operation.ts";
@@ -84,16 +85,9 @@ export function leaveNothing(history: History): boolean {
 type Place = number | string;
 
 /** In order of time. */
-function windowsByPlace(faults: readonly FaultWindow[]): ReadonlyMap<Place, readonly FaultWindow[]> {
-  const byPlace = new Map<Place, FaultWindow[]>();
-  for (const window of [...faults].sort((one, other) => one.from - other.from)) {
-    const place = placeOf(window);
-    if (place === null) continue;
-    const known = byPlace.get(place);
-    if (known) known.push(window);
-    else byPlace.set(place, [window]);
-  }
-  return byPlace;
+function windowsByPlace(faults: readonly FaultWindow[]): ReadonlyMap<Place | null, readonly FaultWindow[]> {
+  const placed = faults.filter((window) => placeOf(window) !== null).sort((one, other) => one.from - other.from);
+  return grouped(placed, placeOf);
 }
 
 function placeOf(window: FaultWindow): Place | null {
@@ -111,7 +105,7 @@ function placeOf(window: FaultWindow): Place | null {
 
 /** For each of the attempt's places, the first fault that fired while it was in flight. */
 function windowsOver(
-  places: ReadonlyMap<Place, readonly FaultWindow[]>,
+  places: ReadonlyMap<Place | null, readonly FaultWindow[]>,
   { attempt, invokedAt, completedAt }: Recorded,
 ): readonly FaultWindow[] {
   return [attempt.replica, attempt.operation].flatMap((place) => {

@@ -24,7 +24,7 @@ export const throttledPermanently = oncePerHistory((history): ReadonlySet<Operat
     const first = attempts.findIndex(({ outcome }) => isThrottled(outcome));
     return attempts.slice(first).some(({ outcome }) => isFinal(history.contract, outcome));
   });
-  if (throttled.length === 0 || isServedLater) return new Set();
+  if (isServedLater) return new Set();
   const stuck = throttled.filter(
     ({ attempts }) => attempts.filter(({ outcome }) => isThrottled(outcome)).length >= THROTTLED_TRIES_MIN,
   );

@@ -46,7 +46,7 @@ const variationsShown = oncePerHistory((history): ReadonlySet<string> => {
   const shown = new Set<string>();
   for (const operation of history.operations) {
     const [kind, ...others] = operation.kinds;
-    if (kind === undefined || others.length > 0 || !isVariation(kind)) continue;
+    if (kind === undefined || others.length > 0) continue;
     if (isShown(history, operation, kind)) shown.add(nameOf(kind));
   }
   return shown;

@@ -154,7 +154,7 @@ function excerptFrom(text: string, from: number): string {
 
 function commonCharacters(one: string, other: string): number {
   let count = 0;
-  while (count < one.length && count < other.length && one[count] === other[count]) count += 1;
+  while (count < one.length && one[count] === other[count]) count += 1;
   return count;
 }
 
