@@ -10,6 +10,7 @@ import { missingLateCalls } from "./evidence/calls/missing-late-calls.ts";
 import type { WorkDoubt } from "./evidence/effects/work-doubt.ts";
 import { isInLastTry } from "./evidence/tries.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
+import { relatedEntriesOf } from "./ledger/related-entries.ts";
 
 /** The same words for each scenario, so that a report has them once. */
 export function lateWorkNotes(history: History): readonly string[] {
@@ -76,5 +77,9 @@ export function lateWorkReasons(history: History): readonly Reason[] {
 }
 
 function inDoubt(history: History, why: WorkDoubt): readonly Entry[] {
-  return ledgerOf(history).filter(({ awaited }) => awaited === why);
+  // An item may wait for the next scheduled run. That is no job, and its group has its own reason.
+  const withoutJobs = relatedEntriesOf(history).flatMap(({ group, use }) =>
+    group.hasBackgroundWork ? [] : use.reference,
+  );
+  return ledgerOf(history).filter(({ awaited, use }) => awaited === why && !withoutJobs.includes(use.reference));
 }
