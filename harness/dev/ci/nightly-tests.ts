@@ -24,12 +24,15 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
     "harness/init/webhooks/objects.integration",
     "harness/init/keyless/keyless.integration",
   ],
+  ["harness/init/templates/forms.integration", "harness/init/proposal/key-search.integration"],
+  ["related", "command-runs", "due-items"].map((one) => `harness/runner/trials/related/${one}.integration`),
   ["harness/cli/merge.integration", "harness/cli/replay.integration", "harness/api/minimise/minimise.integration"],
   [
     "harness/runner/faults/recovery-check.integration",
     "harness/runner/sending/operation-setups.integration",
     "harness/runner/work/work.integration",
     "harness/cli/sqlite.integration",
+    "harness/judge/invariants/refusal-is-true.integration",
   ],
   [
     "harness/api/run/failure-watch.integration",
@@ -39,14 +42,16 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
   ],
   ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
 
-  ["harness/cli/load/traffic.long", "harness/cli/load/watching.long"],
+  ["harness/cli/load/traffic.long", "harness/cli/load/watching.long", "harness/cli/load/keyless.long"],
   [
     "harness/init/init.long",
-    "harness/cli/again-keep.long",
     "harness/cli/again.long",
     "harness/cli/without-failpoints.long",
   ],
-  ["harness/cli/run-choices.long", "targets/stores/stores.long"],
+  ["harness/cli/again-keep.long", "harness/cli/keep.long"],
+  ["harness/init/sources.long", "harness/init/proposal/propose.long"],
+  ["harness/cli/late-calls.long", "harness/runner/trials/stripe/flows.long"],
+  ["harness/cli/first-run.long", "harness/cli/run-choices.long", "targets/stores/stores.long"],
   ["harness/cli/box-office.long", "harness/cli/dependencies.long", "harness/cli/examples.long"],
 ];
 
@@ -184,6 +189,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["before Toxiproxy is available", "if Toxiproxy is not available", "wait for Toxiproxy"],
   ],
   "harness/cli/fuzz.long": ["fuzz does not accuse the reference"],
+  "harness/init/init.long": [["init describes zoo/check-then-act", "init describes reference"]],
   "harness/init/sources.long": [
     ["a curl command may send a form", "an answer 202 is followed", "a PUT that ignores keys"],
   ],
