@@ -3,7 +3,7 @@
  * executions or two records, because a store that keeps JSON as a value may serialize it differently.
  */
 
-import { parseJson, pointerTo, valueAt } from "../../../core/json.ts";
+import { isMap, parseJson, pointerTo, valueAt } from "../../../core/json.ts";
 import { type Contract, matchesAny, matchesByCode } from "../../../model/target/contract.ts";
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../../model/target/operation.ts";
 
@@ -97,10 +97,6 @@ function plainest(value: unknown): string | undefined {
 
 function sorted(value: object): object {
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)));
-}
-
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** The first place at which two bodies differ, and what each has there. */
