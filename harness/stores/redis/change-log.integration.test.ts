@@ -14,6 +14,7 @@ import { openChangeLog } from "./change-log.ts";
 import { encoded, RedisConnection } from "./connection.ts";
 import { startRedis } from "./redis.ts";
 import { wordsOf } from "./resp.ts";
+import { rollBackLater } from "./roll-back.ts";
 
 const { signal } = new AbortController();
 const reaper = new Reaper();
@@ -160,6 +161,17 @@ describe("the log of Redis", { tags: "redis" }, () => {
     await commitsOf(log);
     expect(log.lost).toEqual(["redis:voucher:*"]);
     expect(unreadWriteReasons(log, [])).toEqual([expect.stringContaining('"redis:voucher:*" to tables.ignore')]);
+  });
+
+  test("does not take what a failover restores for a write of the service", async () => {
+    await using log = await watched("SET lock:1 a", "SET balance:1 500");
+    const failOver = await rollBackLater(server.url);
+    await send("DEL lock:1", "SET balance:1 300");
+    await commitsOf(log);
+    await failOver();
+    expect(await commitsOf(log)).toEqual([]);
+    await send("INCRBY balance:1 5");
+    expect(await commitsOf(log)).toMatchObject([{ changes: [{ before: { value: "500" }, after: { value: "505" } }] }]);
   });
 
   test("ends with the rows that Redis holds, after any commands", async () => {

@@ -21,7 +21,8 @@ const RESTORE = `${EACH_KEY} redis.call('del', key) end end
 
 export async function rollBackLater(url: string): Promise<Cure> {
   const saved = /^\$\d+\r\n([0-9a-f]+)/m.exec(await succeeded(url, [["EVAL", SAVE, "0"]]))?.[1] ?? "";
-  const dropClients = ["normal", "pubsub"].map((type) => ["CLIENT", "KILL", "TYPE", type]);
+  // The change log is a replica. It starts anew, as after a real failover, so the restored keys count as no writes.
+  const dropClients = ["normal", "pubsub", "replica"].map((type) => ["CLIENT", "KILL", "TYPE", type]);
   return async () => void (await succeeded(url, [["MULTI"], ...dropClients, ["EVAL", RESTORE, "0", saved], ["EXEC"]]));
 }
 
