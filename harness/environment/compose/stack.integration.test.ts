@@ -2,7 +2,7 @@
 /** Whole runs on a real engine. `.ci/docker.sh` makes the images, and names them in the variables of the example. */
 import { execFileSync } from "node:child_process";
 import { cp, readdir, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { idemproof, killedRun, PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
@@ -45,7 +45,11 @@ test("the example passes beside its running copy, which keeps its rows, containe
   const folder = await example();
   await writeFile(join(folder, ".env"), "API_PORT=127.0.0.1:23000\nDB_PORT=127.0.0.1:25432\n");
   const compose = (...args: string[]) => docker("compose", "--project-directory", folder, ...args);
-  onTestFinished(() => void compose("down", "--volumes", "--rmi=local", "--timeout=0"));
+  onTestFinished(() => {
+    compose("down", "--volumes", "--timeout=0");
+    // `--rmi` removes images with shared layers at the same time, which can fail.
+    docker("rmi", ...["api", "migrate", "worker"].map((service) => `${basename(folder).toLowerCase()}-${service}`));
+  });
   compose("up", "--detach");
   const sql = (text: string) => compose("exec", "-T", "db", "psql", "-h/tmp", "-Ushop", "-Atc", text);
   sql("insert into orders (caller, reference, amount) values ('developer', 'mine', 1)");

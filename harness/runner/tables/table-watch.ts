@@ -24,6 +24,7 @@ import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
 import { withoutExpiring } from "./expiring-rows.ts";
+import { includeOlderJobs } from "./older-jobs.ts";
 import type { Logs } from "./open-logs.ts";
 import { checkRestarts, type UsualTables } from "./start-check.ts";
 import { StrayWork } from "./stray-work.ts";
@@ -89,6 +90,13 @@ export class TableWatch {
     this.#strayWork = (await this.#use((probe) => StrayWork.find(probe, isExpected, this.#parts.stage.signal))) ?? null;
     if (this.#strayWork !== null) this.#parts.probe?.forgetSamples();
     return this.#strayWork !== null;
+  }
+
+  /** Forgets the samples if they include the jobs of earlier requests. They must then be sent again. */
+  async forgetMixedSamples(): Promise<boolean> {
+    const areMixed = includeOlderJobs((await this.readSoFar()).samples);
+    if (areMixed) this.#parts.probe?.forgetSamples();
+    return areMixed;
   }
 
   get strayWork(): StrayWork | null {

@@ -82,6 +82,7 @@ async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNam
   // A load adds such writes up as a whole.
   if (isRun && (await watch.findStrayWork(speaksOfWork(target.file))))
     await sendSamples(first, watch, shared.names, "footprint-of-job");
+  else if (await watch.forgetMixedSamples()) await sendSamples(first, watch, shared.names, "second-footprint");
 }
 
 function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcome: Outcome): void {
