@@ -43,11 +43,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
   ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
 
   ["harness/cli/load/traffic.long", "harness/cli/load/watching.long", "harness/cli/load/keyless.long"],
-  [
-    "harness/init/init.long",
-    "harness/cli/again.long",
-    "harness/cli/without-failpoints.long",
-  ],
+  ["harness/init/init.long", "harness/cli/again.long", "harness/cli/without-failpoints.long"],
   ["harness/cli/again-keep.long", "harness/cli/keep.long"],
   ["harness/init/sources.long", "harness/init/proposal/propose.long"],
   ["harness/cli/late-calls.long", "harness/runner/trials/stripe/flows.long"],
