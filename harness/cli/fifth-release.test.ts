@@ -1,33 +1,24 @@
 /** Users keep the target files, histories, and reports of groups, of Redis, and of calls. These come from commit 87ffe7fe. */
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
-import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
+import { FIXTURES, unpacked, verdictsIn } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const KEPT = join(FIXTURES, "87ffe7fe");
 const RUNS = ["once", "broken-once", "race", "broken-race", "webhooks", "broken-webhooks", "redis", "calls"];
 
-async function unpacked(folder: string, name: string): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), "idemproof-fifth-release-"));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  await writeFile(join(directory, name), gunzipSync(await readFile(join(KEPT, folder, `${name}.gz`))));
-  return join(directory, name);
-}
-
 test.each(RUNS)("the report in %s is read whole", async (folder) => {
-  const path = await unpacked(folder, "report.json");
+  const path = await unpacked(join(KEPT, folder), "report.json");
   expect(await readReport(path)).toMatchObject(JSON.parse(await readFile(path, "utf8")));
 });
 
 test.each(RUNS)("the history in %s gets the verdicts of 87ffe7fe", async (folder) => {
-  const before = await readReport(await unpacked(folder, "report.json"));
-  const { report } = await storedRun(await unpacked(folder, "history.ndjson"));
+  const before = await readReport(await unpacked(join(KEPT, folder), "report.json"));
+  const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
   const ids = new Set(before.invariants.map(({ id }) => id));
   expect(report.verdict).toBe(folder.startsWith("broken") ? "fail" : "pass");
   expect(verdictsIn(report, ids)).toEqual(verdictsIn(before, ids));

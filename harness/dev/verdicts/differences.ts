@@ -12,12 +12,15 @@ const TOPICS: Readonly<Record<string, (report: Report) => readonly string[]>> = 
   keys: ({ reconciliation }) =>
     Object.entries(reconciliation.counts).flatMap(([outcome, count]) => (count === 0 ? [] : `${count} ${outcome}`)),
   "open questions": ({ weakEvidence = [] }) => weakEvidence.map(({ choices, message }) => choices[0]?.line ?? message),
+  routes: ({ routes = [] }) => routes.map(({ route, result, repeat }) => [route, result, repeat].join(" ").trim()),
   repairs: ({ causes = [] }) => causes.flatMap(({ repair }) => repair ?? []),
 };
 
 /** One line for each topic that differs, with the facts that only one of the reports has. */
 export function differencesBetween(before: Report, after: Report): readonly string[] {
   return Object.entries(TOPICS).flatMap(([topic, factsOf]) => {
+    // Reports before 4f3c183b have no routes.
+    if (topic === "routes" && before.routes === undefined) return [];
     const gone = onlyIn(factsOf(before), factsOf(after));
     const added = onlyIn(factsOf(after), factsOf(before));
     return gone.length + added.length === 0 ? [] : `${topic}: ${inWords(gone)} -> ${inWords(added)}`;

@@ -1,0 +1,28 @@
+/** Other names for the tables and columns of a service. A verdict must not depend on them. */
+
+/** `logs`: as records and counts of tries are called. `keys`: as records of keys are. `plain`: without a meaning. */
+export const NAMINGS = ["own", "logs", "keys", "plain"] as const;
+export type Naming = (typeof NAMINGS)[number];
+
+const WORDS = {
+  logs: {
+    table: ["audit_log", "sessions", "history", "cache", "metrics", "access_logs"],
+    column: ["attempts", "version", "position", "last_seen", "status_code", "trace_id"],
+  },
+  keys: { table: ["idempotency_keys", "processed_events", "inbox"], column: ["retry_count", "lock_token", "worker"] },
+  plain: { table: ["t"], column: ["c"] },
+};
+
+/** Each name keeps its other name, and no two share one. */
+export function renamer(
+  naming: Naming,
+  kept: readonly string[] = [],
+): Record<"table" | "column", (name: string) => string> {
+  const renamed = (kind: "table" | "column") => (name: string) => {
+    if (naming === "own" || kept.includes(name)) return name;
+    const number = [...name].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 26 ** 4, 0);
+    const words = WORDS[naming][kind];
+    return `x${number.toString(36)}_${words[number % words.length]}`;
+  };
+  return { table: renamed("table"), column: renamed("column") };
+}

@@ -1,0 +1,24 @@
+/** The target file of studio-server.ts. */
+import { join } from "node:path";
+
+/** `routes`: those that its test uses, such as `lessons,refunds`. */
+export function studioTarget(routes: string, env: Readonly<Record<string, string>> = {}) {
+  const run = (file: string): string => `exec node ${join(import.meta.dirname, file)}`;
+  const urls = { DATABASE_URL: "${postgres}", BANK_URL: "${dependency.bank}", MAIL_URL: "${dependency.mail}" };
+  return {
+    name: "studio",
+    start: {
+      command: run("studio-server.js"),
+      env: { PORT: "${port}", ...urls, ROUTES: routes, ...env },
+      ready: "GET /health",
+    },
+    dependencies: {
+      bank: {
+        key: { header: "Idempotency-Key" },
+        respond: { "POST /charges": { body: {} }, "GET /limits": { body: {} } },
+      },
+      mail: { ignoresKeys: true, respond: { "POST /mails": { body: {} } } },
+    },
+    journeys: { smoke: { command: run("studio-test.js") } },
+  };
+}
