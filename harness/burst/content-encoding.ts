@@ -19,6 +19,17 @@ const DECODERS = new Map<string, Decoder | undefined>([
   ["zstd", (zlib as { readonly zstdDecompressSync?: Decoder }).zstdDecompressSync],
 ]);
 
+/** The default quality of Brotli takes too long for each request of a load. */
+const FAST_BROTLI = { params: { [zlib.constants.BROTLI_PARAM_QUALITY]: 4 } };
+
+const ENCODERS = new Map<string, ((content: Uint8Array) => Buffer) | undefined>([
+  ["gzip", zlib.gzipSync],
+  ["x-gzip", zlib.gzipSync],
+  ["deflate", zlib.deflateSync],
+  ["br", (content) => zlib.brotliCompressSync(content, FAST_BROTLI)],
+  ["zstd", (zlib as { readonly zstdCompressSync?: (content: Uint8Array) => Buffer }).zstdCompressSync],
+]);
+
 /** Stops at an unknown encoding and returns the bytes as they are then: some servers name a charset in this header. */
 export function decoded(body: Buffer, header: string | undefined, bytesMax: number): Buffer | Undecodable {
   if (header === undefined || body.length === 0) return body;
@@ -35,6 +46,14 @@ export function decoded(body: Buffer, header: string | undefined, bytesMax: numb
     return (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE" ? "oversized" : "corrupt";
   }
   return content;
+}
+
+/** Compresses as the header says. `model` is a body with that header, and shows whether `deflate` has a zlib header. */
+export function encodedLike(content: Uint8Array, header: string, model: Buffer): Uint8Array {
+  return encodingsIn(header).reduce((bytes, encoding, index, { length }) => {
+    const isRaw = encoding === "deflate" && index === length - 1 && !hasZlibHeader(model);
+    return isRaw ? zlib.deflateRawSync(bytes) : (ENCODERS.get(encoding)?.(bytes) ?? bytes);
+  }, content);
 }
 
 /** The first encoding of the header that this Node.js cannot decode. */

@@ -61,7 +61,7 @@ export interface RawRequest extends Pick<Recorded, "reply" | "captures" | "probl
   readonly method: string;
   readonly url: string;
   readonly headers: Pairs;
-  /** Pairs: the fields of a form. */
+  /** Decompressed, if that is possible. Pairs: the fields of a form. */
   readonly body: string | Pairs;
 }
 
@@ -71,6 +71,8 @@ export const UPLOADS = "it uploads a file, which a target file cannot do";
 const OF_THE_CLIENT =
   /^(:.*|host|alt-used|connection|keep-alive|te|expect|upgrade.*|transfer-encoding|content-(length|encoding)|accept-.*|user-agent|origin|referer|cookie|sec-.*|priority|dnt|pragma|cache-control|if-.*|via|forwarded|x-forwarded-.*|x-real-ip|proxy-.*|postman-token|trace(parent|state)|baggage|sentry-trace|x-(b3|datadog)-.*)$/;
 const ADDRESS = /^(?:[^/?#]+:\/\/)?(?:([^/?#]*)@)?([^/?#]*)([^#]*)/i;
+/** Control characters, and the mark for bytes that are no UTF-8. */
+const NO_TEXT = /[^\P{Cc}\s]|\ufffd/u;
 const LOOPBACK = /^(127\.0\.0\.1|0\.0\.0\.0|\[::1\])(?=:|$)/;
 
 export function recorded({ method, url, headers: pairs, body: content, ...rest }: RawRequest): Recorded {
@@ -85,7 +87,7 @@ export function recorded({ method, url, headers: pairs, body: content, ...rest }
     // Some frameworks answer with a page unless the client asks for JSON.
     ...(!/\*\/\*|html/.test(accept) && { accept }),
   }).filter(([name, value]) => !OF_THE_CLIENT.test(name) && /^[\w.-]+$/.test(name) && value !== "");
-  const isEncoded = "content-encoding" in all && body.body !== "";
+  const isEncoded = "content-encoding" in all && typeof content === "string" && NO_TEXT.test(content);
   return {
     ...rest,
     host: host.toLowerCase().replace(LOOPBACK, "localhost"),
@@ -100,7 +102,7 @@ export function recorded({ method, url, headers: pairs, body: content, ...rest }
     },
     cookies: cookiesSentIn(all),
     isMultipart: /^multipart\/form-data/i.test(type),
-    problem: rest.problem ?? problem ?? (isEncoded ? "its body is compressed" : undefined),
+    problem: rest.problem ?? (isEncoded ? "its body is compressed, and cannot be read" : problem),
   };
 }
 

@@ -1,6 +1,7 @@
 /** Keeps what passes through the recorder as the requests of a traffic file. */
 import { headersOf as pairsIn, pairsOf } from "../runner/trials/journeys/exact-request.ts";
 import { type Around, Recorder } from "../runner/trials/journeys/recorder.ts";
+import { contentIn, contentOf } from "../runner/trials/journeys/request-content.ts";
 import { headersOf, type Recorded, recorded } from "./recorded.ts";
 import { uploadsIn } from "./uploads.ts";
 
@@ -44,16 +45,17 @@ export class RecordingProxy implements AsyncDisposable {
 function keepingIn(all: (Recorded | null)[]): Around {
   return async (request, send) => {
     if (all.length >= REQUESTS_MAX) return void (await send());
-    const [index, atMs, sent] = [all.push(null) - 1, Date.now(), Buffer.from(request.exact?.body ?? [])];
+    const [index, atMs, sent] = [all.push(null) - 1, Date.now(), contentOf(request).bytes];
     const problem = sent.length > BODY_BYTES_MAX ? `its body has more than ${BODY_BYTES_MAX} bytes` : undefined;
-    await send((status, headers, body) => {
+    await send((status, rawHeaders, body) => {
+      const headers = headersOf(pairsOf(rawHeaders));
       all[index] = recorded({
         method: request.method,
         url: request.path,
         headers: pairsIn(request),
         body: textOf(sent),
         uploads: problem ? undefined : uploadsIn(sent, request.headers["content-type"]),
-        reply: { status, headers: headersOf(pairsOf(headers)), body: textOf(body) },
+        reply: { status, headers, body: textOf(contentIn(body, headers["content-encoding"]).bytes) },
         problem,
         atMs,
       });

@@ -1,6 +1,7 @@
 /** The recorder of a run, without checkpoints. A test that passes through it meets what it meets in a run. */
 import { type Recorded, recorded } from "../../journeys/recorded.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import { wholeBodyOf } from "../../runner/trials/journeys/exact-request.ts";
 import { Recorder } from "../../runner/trials/journeys/recorder.ts";
 
 export interface TestProxy extends AsyncDisposable {
@@ -12,8 +13,9 @@ export interface TestProxy extends AsyncDisposable {
 /** Its requests have only their lines, their times, and their responses. */
 export async function openRecorder(service: URL, port: number): Promise<TestProxy> {
   const requests: Recorded[] = [];
-  const recorder = await Recorder.open(service, port, async ({ method, path, headers, body }, send) => {
-    keepSecretsOf({ headers, url: path, body });
+  const recorder = await Recorder.open(service, port, async (request, send) => {
+    const { method, path, headers } = request;
+    keepSecretsOf({ headers, url: path, body: wholeBodyOf(request) });
     const atMs = performance.timeOrigin + performance.now();
     const outcome = await send();
     if (outcome !== null) keepSecretsOfOutcome(outcome);

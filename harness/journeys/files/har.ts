@@ -4,6 +4,7 @@ import { unescape as percentDecoded } from "node:querystring";
 import { valueAt } from "../../core/json.ts";
 import { listOf } from "../../environment/openapi/document.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
+import { contentIn } from "../../runner/trials/journeys/request-content.ts";
 import { slotsOf } from "../linking/slots.ts";
 import { headersOf, type Pairs, type Recorded, type Recording, type Reply, recorded, UPLOADS } from "../recorded.ts";
 
@@ -47,7 +48,7 @@ function pageOf({ host, request }: Recorded, entry: unknown): string | undefined
 function requestOf(entry: unknown, attached: Attached): Recorded {
   const headers = pairsAt(entry, "/request/headers");
   const posted = valueAt(entry, "/request/postData");
-  const text = contentOf(posted, attached);
+  const text = contentOf(posted, attached, headersOf(headers)["content-encoding"]);
   const type = headersOf(headers)["content-type"] ?? textAt(posted, "/mimeType");
   const params = listOf(valueAt(posted, "/params"));
   const fields = pairsAt(posted, "/params").map(([name, value]) =>
@@ -71,15 +72,19 @@ function replyOf(response: unknown, attached: Attached): Reply | undefined {
   const status = Number(textAt(response, "/status"));
   const type = ["content-type", textAt(response, "/content/mimeType")] as const;
   const headers = { ...headersOf([type]), ...headersOf(pairsAt(response, "/headers")) };
-  return status > 0 ? { status, headers, body: contentOf(valueAt(response, "/content"), attached) } : undefined;
+  const body = contentOf(valueAt(response, "/content"), attached, headers["content-encoding"]);
+  return status > 0 ? { status, headers, body } : undefined;
 }
 
-function contentOf(content: unknown, attached: Attached): string {
+/** Most tools save a body decompressed. Others save its bytes, in base64 or with a character for each. */
+function contentOf(content: unknown, attached: Attached, encoding: string | undefined): string {
   const text = textAt(content, "/text");
   // Playwright can keep each body in a file of its own.
   const file = textAt(content, "/_file");
   if (text === "" && file !== "") return attached(file) ?? "";
-  return textAt(content, "/encoding") === "base64" ? Buffer.from(text, "base64").toString() : text;
+  const isBase64 = textAt(content, "/encoding") === "base64";
+  const { bytes, compress } = contentIn(Buffer.from(text, isBase64 ? "base64" : "latin1"), encoding);
+  return isBase64 || compress ? bytes.toString() : text;
 }
 
 function pairsAt(value: unknown, pointer: string): Pairs {

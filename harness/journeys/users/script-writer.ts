@@ -5,6 +5,7 @@
 import { grouped } from "../../core/grouped.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { epochMsOf, TIME } from "../../runner/trials/checkpoints/stored-times.ts";
+import { wholeBodyOf } from "../../runner/trials/journeys/exact-request.ts";
 import { AMOUNT } from "../linking/keyed.ts";
 import { isId, linkByValue } from "../linking/links.ts";
 import { type Offer, offersIn } from "../linking/offers.ts";
@@ -73,8 +74,7 @@ class ScriptWriter {
       if (!SHORT.test(slot.value)) this.#sent.add(slot.value);
       return parts.every((part) => typeof part === "string") ? undefined : parts;
     });
-    const { headers, exact, body } = one.request;
-    const signer = signerOf(headers, exact ? Buffer.from(exact.body).toString() : body, secrets);
+    const signer = signerOf(one.request.headers, wholeBodyOf(one.request), secrets);
     this.#noteOffers(one);
     this.script.push({ ...templates, signer, constants, takes: [] });
   }

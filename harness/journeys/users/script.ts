@@ -33,6 +33,8 @@ export interface ScriptStep {
   readonly body: Template;
   /** Its body is no UTF-8, so each character stands for a byte. */
   readonly isBinary: boolean;
+  /** Only if the test has compressed its body. */
+  readonly compress?: ((content: Uint8Array) => Uint8Array) | undefined;
   readonly signer: Signer | undefined;
   /** What later requests need from its response. */
   readonly takes: Taken[];
@@ -60,7 +62,9 @@ export function requestFor(step: ScriptStep, values: UserValues): HttpRequest | 
   if (step.signer) Object.assign(headers, step.signer(headers, body));
   const request = { method: step.method, path, headers, body };
   if (!isWhole) return null;
-  return step.isBinary ? { ...request, exact: { headers: [], body: Buffer.from(body, "latin1") } } : request;
+  if (!step.isBinary && step.compress === undefined) return request;
+  const bytes = Buffer.from(body, step.isBinary ? "latin1" : "utf8");
+  return { ...request, exact: { headers: [], body: step.compress?.(bytes) ?? bytes } };
 }
 
 export function takeValues({ takes }: ScriptStep, response: Responded, values: UserValues): void {

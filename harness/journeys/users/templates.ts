@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { parseJson } from "../../core/json.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { headersOf, wholeBodyOf } from "../../runner/trials/journeys/exact-request.ts";
+import { contentOf } from "../../runner/trials/journeys/request-content.ts";
 import { type Slot, withSlots } from "../linking/slots.ts";
 import type { Part, ScriptStep, Template } from "./script.ts";
 
@@ -13,7 +14,7 @@ const MARK = /(8642097531\d{6})/;
 const FIXED_HEADER = /^(host|origin|referer|accept.*|content-.*|user-agent|sec-.*)$/;
 const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
 
-type Templates = Pick<ScriptStep, "method" | "path" | "headers" | "body" | "isBinary">;
+type Templates = Pick<ScriptStep, "method" | "path" | "headers" | "body" | "isBinary" | "compress">;
 
 export function slotsIn(request: HttpRequest): readonly Slot[] {
   const slots: Slot[] = [];
@@ -32,8 +33,9 @@ export function templatesOf(request: HttpRequest, partsOf: (slot: Slot) => reado
     text
       .split(MARK)
       .map((one, at) => (at % 2 === 0 ? one : { parts: marked[Number(one) - FIRST_MARK] ?? [one], escape: escaped }));
-  const { method, exact } = request;
-  const isBinary = exact !== undefined && !isUtf8(exact.body);
+  const { method } = request;
+  const { bytes, compress } = contentOf(request);
+  const isBinary = !isUtf8(bytes);
   const [text, type = ""] = [wholeBodyOf(request, isBinary ? "latin1" : "utf8"), request.headers["content-type"]];
   const isJson = parseJson(text) !== undefined;
   const isForm = !isJson && type.includes("urlencoded");
@@ -55,5 +57,6 @@ export function templatesOf(request: HttpRequest, partsOf: (slot: Slot) => reado
     headers: Object.entries(head.headers).map(([name, value]) => [name, cut(value, String)]),
     body: cut(body, isForm ? encodeURIComponent : isJson ? (one) => JSON.stringify(one).slice(1, -1) : String),
     isBinary,
+    compress,
   };
 }

@@ -14,6 +14,7 @@ import { type Checkpoint, holds } from "../../runner/trials/checkpoints/checkpoi
 import type { RestorableTarget } from "../../runner/trials/checkpoints/restorable-target.ts";
 import { type JourneyRequest, requestsOf } from "../../runner/trials/journeys/journey-requests.ts";
 import { recordTest, TestFailure } from "../../runner/trials/journeys/record-test.ts";
+import { unreadBodies } from "../../runner/trials/journeys/request-content.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
 
 /** Each counter jumps by another multiple of this, so that an id shows which table it is from. */
@@ -42,6 +43,7 @@ export async function recordTwice(
     const recorded = await recordTest(stage, target, name, file, "none");
     const all = requestsOf(recorded, file, target, "");
     if (recorded.hasUpgrades) notes.add(`the messages of ${name} over WebSockets were not sent`);
+    for (const sentence of unreadBodies(all)) notes.add(sentence);
     for (const { outcome, route } of all) if (outcome === null) notes.add(`${route} was not sent: it is a stream`);
     return withoutPolls(all.filter(({ outcome }) => outcome !== null));
   };

@@ -2,6 +2,7 @@
 import { grouped } from "../../../core/grouped.ts";
 import { bodyFields, fieldText, formFields } from "../../../model/client/request-fields.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
+import { contentOf } from "./request-content.ts";
 
 /** The history keeps this much of a body, for each of its many attempts. */
 const SHOWN_BYTES_MAX = 8 * 1024;
@@ -20,17 +21,16 @@ export function exactRequest(method: string, path: string, given: Pairs, body: U
   const pairs = given.filter(([name]) => !/^content-length$/i.test(name));
   const length = body.length > 0 || !["GET", "HEAD"].includes(method) ? ["Content-Length", String(body.length)] : [];
   const byName = [...grouped(pairs, ([name]) => name.toLowerCase())].filter(([name]) => name !== "host");
-  return {
-    method,
-    path,
-    headers: Object.fromEntries(byName.map(([name, same]) => [name, same.map(([, value]) => value).join(", ")])),
-    body: body.length > SHOWN_BYTES_MAX ? `(${body.length} bytes)` : Buffer.from(body).toString(),
-    exact: { headers: [...pairs.flat(), ...length], body },
-  };
+  const headers = Object.fromEntries(byName.map(([name, same]) => [name, same.map(([, value]) => value).join(", ")]));
+  const exact = { headers: [...pairs.flat(), ...length], body };
+  const { bytes, problem } = contentOf({ headers, body: "", exact });
+  const isShown = problem === undefined && bytes.length <= SHOWN_BYTES_MAX;
+  return { method, path, headers, body: isShown ? bytes.toString() : `(${bytes.length} bytes)`, exact };
 }
 
-export function wholeBodyOf({ exact, body }: HttpRequest, encoding: BufferEncoding = "utf8"): string {
-  return exact ? Buffer.from(exact.body).toString(encoding) : body;
+/** Decompressed. */
+export function wholeBodyOf(request: HttpRequest, encoding: BufferEncoding = "utf8"): string {
+  return request.exact ? contentOf(request).bytes.toString(encoding) : request.body;
 }
 
 /** Those of its query and its body, by their JSON pointers. */
@@ -44,17 +44,15 @@ export function fieldsOf(request: HttpRequest): ReadonlyMap<string, string> {
   ]);
 }
 
+/** `parts.body` is plain, and is compressed as the recorded body was. A body that cannot be read stays as it is. */
 export function changed(
   request: HttpRequest,
   parts: { path?: string; headers?: Pairs; body?: Uint8Array },
 ): HttpRequest {
   const { method, path, exact } = request;
-  return exactRequest(
-    method,
-    parts.path ?? path,
-    parts.headers ?? headersOf(request),
-    parts.body ?? exact?.body ?? new Uint8Array(),
-  );
+  const { compress, problem } = contentOf(request);
+  const body = parts.body && problem === undefined ? (compress?.(parts.body) ?? parts.body) : exact?.body;
+  return exactRequest(method, parts.path ?? path, parts.headers ?? headersOf(request), body ?? new Uint8Array());
 }
 
 export function headersOf({ exact }: HttpRequest): Pairs {
