@@ -3,6 +3,7 @@
 import { parseJson } from "../core/json.ts";
 import { isLoginPath } from "../detect/route-words.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../detect/sample.ts";
+import { secretsInPath } from "../model/target/path-secrets.ts";
 import { PASSWORD_FIELD } from "../model/target/secret-names.ts";
 import { textAt } from "./files/har.ts";
 
@@ -31,7 +32,10 @@ export function endsSession(request: Sample): boolean {
 /** Such as `POST /wallets/{id}/deposits`. Requests with one line are one operation. */
 export function lineOf(request: Sample): string {
   const segments = pathOf(request).split("/");
-  const path = segments.map((one) => (/[{@]|.{32}|^(?!v\d+$|\D+\d$).*\d/.test(one) ? "{id}" : one)).join("/");
+  const tokens = secretsInPath(request.path).map(({ value }) => value);
+  const path = segments
+    .map((one) => (tokens.includes(one) || /[{@]|.{32}|^(?!v\d+$|\D+\d$).*\d/.test(one) ? "{id}" : one))
+    .join("/");
   return [request.method, path, mutationOf(request)].filter(Boolean).join(" ");
 }
 

@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { withUserPaths } from "../../core/user-paths.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { openLogins } from "../../model/target/tokens.ts";
+import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
 
 /** A target that logs without end must not fill the disk. */
 export const LOG_BYTES_MAX = 32 * 1024 * 1024;
@@ -76,7 +77,7 @@ export class ProcessLog {
 
   #writeNow(lines: string): void {
     if (this.#bytes > LOG_BYTES_MAX) return;
-    const text = withUserPaths(redacted(lines, this.#secrets));
+    const text = withUserPaths(withoutUnsentSecrets(redacted(lines, this.#secrets)));
     this.#bytes += Buffer.byteLength(text);
     this.#stream.write(this.#bytes > LOG_BYTES_MAX ? "[the log was longer and is cut here]\n" : text);
   }

@@ -18,7 +18,7 @@ export async function openRecorder(service: URL, port: number): Promise<TestProx
     keepSecretsOf({ headers, url: path, body: wholeBodyOf(request) });
     const atMs = performance.timeOrigin + performance.now();
     const outcome = await send();
-    if (outcome !== null) keepSecretsOfOutcome(outcome);
+    if (outcome !== null) keepSecretsOfOutcome(outcome, path);
     const reply = outcome?.kind === "responded" ? { ...outcome, body: outcome.body.text } : undefined;
     requests.push({ ...recorded({ method, url: path, headers: [], body: "", reply }), atMs });
   });

@@ -30,6 +30,14 @@ test.each<[string, Partial<RawRequest>]>([
   ["a signed URL", { body: [["file", `https://a.test/a?X-Amz-Signature=${SECRET}`]] }],
   ["JSON in a string", { body: JSON.stringify({ a: JSON.stringify({ api_key: SECRET, pwd: "letmein" }) }) }],
   ["the fields of credentials", { body: JSON.stringify({ credentials: { value: "letmein", data: SECRET } }) }],
+  [
+    "a token of letters in a path",
+    { url: "/teams/letmein", reply: { status: 200, headers: {}, body: '{"invite_token":"letmein"}' } },
+  ],
+  ["the path of a bot", { url: `/bot17:${SECRET}/sendMessage` }],
+  ["the code of OAuth", { url: `/oauth/return?code=${SECRET}` }],
+  ["the code of a second factor", { url: "/2fa", body: JSON.stringify({ code: 482913 }) }],
+  ["a number in a GraphQL query", { body: JSON.stringify({ query: "mutation { pay(pin: 482913) }" }) }],
   ["broken JSON", { body: `{"password": ${SECRET}` }],
   [
     "a token that a response gave",
@@ -50,7 +58,8 @@ test.each<[string, Partial<RawRequest>]>([
   };
   for (const hasRecordedSecrets of [false, true]) {
     const text = JSON.stringify(new Linking(one, known, { hasRecordedSecrets }).request);
-    for (const secret of [SECRET, "letmein", basic(`ann:${SECRET}`).slice(6)]) expect(text).not.toContain(secret);
+    for (const secret of [SECRET, "letmein", "482913", basic(`ann:${SECRET}`).slice(6)])
+      expect(text).not.toContain(secret);
   }
 });
 

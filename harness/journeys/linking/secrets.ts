@@ -5,25 +5,31 @@
 
 import { type Moved, variableFor } from "../../detect/curl/credentials.ts";
 import { isCredentialHeader } from "../../detect/key-place.ts";
+import type { Sample } from "../../detect/sample.ts";
 import { TEST_PASSWORD, TEST_SECRET } from "../../detect/test-values.ts";
-import { secretsInMessage } from "../../model/target/message-secrets.ts";
+import { allSecretsIn, secretsInMessage } from "../../model/target/message-secrets.ts";
+import { secretsInPath } from "../../model/target/path-secrets.ts";
 import {
   CSRF_NAME,
   isCardField,
+  isCodeField,
   isSecretField,
   isSecretParameter,
+  isTokenField,
   PASSWORD_FIELD,
   SESSION_COOKIE,
 } from "../../model/target/secret-names.ts";
 import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
 import { basic, type Recording } from "../recorded.ts";
 import { offersIn } from "./offers.ts";
-import { type Slot, slotsOf } from "./slots.ts";
+import { type Slot, slotName, slotsOf } from "./slots.ts";
 
 /** A shorter text, or a plain word, is also a part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
 /** Where a secret that is not distinct can be replaced: in JSON, in a URL, and in a connection string. */
 const INNER_VALUE = /(?<=": ?")[^"]+(?=")|(?<=[:=])[^\s:=@&;"]+(?=[@&;"]|$)/g;
+/** In the text of a GraphQL query. */
+const NAMED_NUMBER = /(?<=\b(\w+): ?)\d+\b/g;
 /** Test users are often `admin` with the password `admin`. */
 const NAMES_A_USER = /user|login|name|role/i;
 const TEST_CARD = "4242424242424242";
@@ -34,6 +40,10 @@ export class Secrets {
   readonly #distinct: readonly string[];
   /** A form may ask for one twice, under any name. */
   readonly #passwords: ReadonlySet<string>;
+  /** Those that are secret only under one name, each after that name and a space. */
+  readonly #named: ReadonlySet<string>;
+  /** The tokens that responses have given. */
+  readonly #issued: ReadonlySet<string>;
   readonly #moved = new Map<string, Moved>();
   /** The service has refused our own value for these, and accepted the recorded one. */
   readonly #needed = new Set<string>();
@@ -42,7 +52,7 @@ export class Secrets {
     const found = requests.flatMap(({ request, cookies, reply }) => [
       ...slotsOf(request).flatMap((slot) => (isSecretSlot(slot) ? slot.value : [])),
       ...secretsInMessage({ ...request, url: request.path }),
-      ...secretsInMessage(reply ?? {}),
+      ...secretsInMessage({ ...reply, requested: request.path }),
       ...[...cookies].flatMap(([name, value]) => (SESSION_COOKIE.test(name) ? value : [])),
       ...(reply === undefined ? [] : offersIn(reply))
         .filter(({ name }) => /token$|jwt/i.test(name) || isSecretSlot({ kind: "field", name, value: "" }))
@@ -54,12 +64,17 @@ export class Secrets {
     this.#passwords = new Set(
       slots.filter(({ name, value }) => PASSWORD_FIELD.test(name) && value !== "").map(({ value }) => value),
     );
+    this.#named = new Set(requests.flatMap(({ request }) => namedSecretsIn(request)));
+    const offers = requests.flatMap(({ reply }) => (reply === undefined ? [] : offersIn(reply)));
+    this.#issued = new Set(offers.flatMap(({ name, value }) => (isTokenField(name) ? value : [])));
     keepSecret(this.#distinct);
   }
 
   /** The value of the slot without a secret. Undefined: it has none. `asRecorded`: variables instead of our own values. */
   hidden(slot: Slot, asRecorded = false): string | undefined {
-    if (isSecretSlot(slot)) return this.#standIn(slot, asRecorded);
+    const isIssued = slot.kind === "path" && this.#issued.has(slot.value);
+    if (isSecretSlot(slot) || isIssued || this.#named.has(`${slot.name} ${slot.value}`))
+      return this.#standIn(slot, asRecorded);
     const isRepeated = slot.kind === "field" && this.#passwords.has(slot.value) && !NAMES_A_USER.test(slot.name);
     return isRepeated ? this.#standIn({ ...slot, name: "password" }, asRecorded) : this.hiddenInside(slot, asRecorded);
   }
@@ -70,7 +85,8 @@ export class Secrets {
     const words = secretsInMessage({ body: slot.value }).filter((one) => !DISTINCT.test(one) && isUsable(one));
     const text = this.#distinct
       .reduce((rest, one) => rest.replaceAll(one, () => standIn(one)), slot.value)
-      .replaceAll(INNER_VALUE, (one) => (words.includes(one) ? standIn(one) : one));
+      .replaceAll(INNER_VALUE, (one) => (words.includes(one) ? standIn(one) : one))
+      .replaceAll(NAMED_NUMBER, (one, name: string) => (this.#named.has(`${name} ${one}`) ? standIn(one) : one));
     return text === slot.value ? undefined : text;
   }
 
@@ -108,6 +124,17 @@ export function isSecretSlot({ kind, name }: Slot): boolean {
   if (kind !== "path" && CSRF_NAME.test(name)) return true;
   if (kind === "header") return isCredentialHeader(name);
   return kind !== "path" && (isCardField(name) || (kind === "query" ? isSecretParameter : isSecretField)(name));
+}
+
+/** Short numbers, the `code` of a login, and tokens in the path. */
+function namedSecretsIn(request: Sample): readonly string[] {
+  const { long, short } = allSecretsIn({ ...request, url: request.path });
+  const codes = slotsOf(request).filter(({ name, value }) => isCodeField(name) && long.includes(value));
+  return [
+    ...short.map(({ name, digits }) => `${slotName(name)} ${digits}`),
+    ...codes.map(({ name, value }) => `${name} ${value}`),
+    ...secretsInPath(request.path).map(({ after, value }) => `${after} ${value}`),
+  ];
 }
 
 function isUsable(value: string): boolean {

@@ -90,7 +90,8 @@ function withoutPolls(all: readonly JourneyRequest[]): readonly Polled[] {
 
 function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { saved }: JourneyFile): JourneyStep {
   const { route, response, answer, onceBy, key, isSigned, request } = one;
-  const wasSafe = answer === undefined && saved?.[plainRoute(route)]?.every((effect) => effect !== "runs-again");
+  const effects = saved?.[plainRoute(route)] ?? saved?.[plainRoute(one.formerRoute)];
+  const wasSafe = answer === undefined && effects?.every((effect) => effect !== "runs-again");
   const waitMs = Math.min(one.waitMs, other.waitMs);
   const places = one.changes
     .map(({ place }) => place)

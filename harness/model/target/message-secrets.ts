@@ -2,16 +2,22 @@
  * Finds the secrets in a request or a response: by their names, by the names around them, and by their shapes. Each value
  * is searched again, because it may be JSON, a URL, or a connection string itself.
  */
-import { parseJson } from "../../core/json.ts";
+import { isMap, parseJson } from "../../core/json.ts";
+import { secretsInPath } from "./path-secrets.ts";
 import {
-  isCardField,
+  DATA_TOKEN,
+  isAboutLogin,
+  isCodeField,
+  isPlainNumberName,
   isSecretField,
   isSecretHeader,
+  isSecretOrCardField,
   isSecretParameter,
   SESSION_COOKIE,
   snakeCased,
 } from "./secret-names.ts";
 import { BETWEEN_COOKIES, isLongEnough, SECRET_COOKIE_MIN } from "./secrets.ts";
+import { SHORT_NUMBER, type ShortSecret } from "./short-secrets.ts";
 
 export interface HttpMessage {
   /** With names in any case. */
@@ -19,6 +25,18 @@ export interface HttpMessage {
   /** A whole URL, or a path with its query. */
   readonly url?: string | undefined;
   readonly body?: string | undefined;
+  /** Only for a response. */
+  readonly status?: number | undefined;
+  /** For a response: the path of its request. */
+  readonly requested?: string | undefined;
+}
+
+interface Search {
+  readonly layer: number;
+  /** A plain `code` is a secret here. */
+  readonly isLogin: boolean;
+  /** Gets the numbers that are too short to be replaced everywhere. */
+  readonly short: ShortSecret[];
 }
 
 /** Signed tokens, and the keys of well-known providers. */
@@ -38,14 +56,23 @@ const PARAMETER = /(^|[?&;#\s])([\w%.[\]-]+)=([^&;#?\s"'<>]+)/g;
 const NAMED_VALUES = [
   /<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>(?:<!\[CDATA\[)?([^<>]+?)(?:\]\]>)?<\//g,
   /(?<![\w-])([\w-]+)["']?\s*[:=]\s*["']([^"']+)["']/g,
+  /(?<![\w-])([\w-]+)["']?\s*:\s*(\d+)(?![\w.])/g,
   /; name="([^"]+)"(?:\r?\n.+)*\r?\n\r?\n(.+)/g,
   /<(?:input|meta)(?=[^<>]*\bname=["']([^"']+))[^<>]*\b(?:value|content)=["']([^"']+)/g,
 ];
 /** Inside `credentials`, these fields say whose they are. */
 const LABEL = /(^|_)(user|username|login|e?mail|name|id|type|kind|method|provider|scopes?|role|host|region|status|at)$/;
 const SESSION_ID = /(session|sess)(_?id)?$|^sid$/;
-/** These tokens name a card, a page, or one request. */
-const DATA_TOKEN = /card|pay|source|client|request|idempot|dedup|page|next/;
+/** A one-time code, or one that is too long to type. */
+const LOGIN_CODE = /^\d{4,}$|^(?![a-z]+([_ .-][a-z]+)+$|[A-Z]+(_[A-Z]+)+$)\S{12,}$|^(?=.*\d)\S{6,}$/;
+/** A coupon or a country is shorter, or in capital letters. */
+const RANDOM_CODE = /^(?=.*[a-z])(?=.*\d).*[a-zA-Z\d]{16}/;
+/** The parameters that OAuth sends with its `code`. A `state` may also be a region or a filter. */
+const BESIDE_OAUTH_CODE =
+  /\b(grant_type|redirect_uri|code_verifier|session_state)\b|[?&#]state=(?![a-zA-Z]{0,11}(&|$))/;
+const LINK = /(?:https?:\/\/[^\s/"'<>]{1,255}|(?<![^\s"'(=>]))\/[^\s"'<>]*/g;
+const GRAPHQL_FIELD = /^\s*(?:mutation|query)\b[^{]*\{\s*(\w+)/;
+const GRAPHQL_VARIABLE = /(?<!\w)(\w+)\s*:\s*\$(\w+)/g;
 /** Long, not only words, and no id of an object at Stripe. */
 const OPAQUE = /^(?!(tok|pm|cs)_)(?=.*(\d|[a-z][A-Z]))\S{16,}$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
@@ -56,22 +83,33 @@ const LAYERS_MAX = 5;
  * The secrets, the longest first, each decoded and as the message spells it. An idempotency key is no secret. Values that
  * are too short to be replaced everywhere are left out, such as a PIN.
  */
-export function secretsInMessage({ headers = {}, url = "", body = "" }: HttpMessage): readonly string[] {
-  const ofHeaders = Object.entries(headers).flatMap(([name, values = []]) =>
-    [values].flat().flatMap((value) => [...inHeader(name.toLowerCase(), value), ...inText(value, 0)]),
-  );
-  const all = new Set([...ofHeaders, ...inText(url, 0), ...inText(body, 0)]);
-  return [...all].filter(isLongEnough).sort((one, other) => other.length - one.length);
+export function secretsInMessage(message: HttpMessage): readonly string[] {
+  return allSecretsIn(message).long;
 }
 
-function inHeader(name: string, value: string): readonly string[] {
+/** `short`: the numbers that `secretsInMessage` leaves out. */
+export function allSecretsIn(message: HttpMessage): { long: readonly string[]; short: readonly ShortSecret[] } {
+  const { headers = {}, url = "", body = "", status = 0, requested = url } = message;
+  const search: Search = { layer: 0, isLogin: false, short: [] };
+  const ofHeaders = Object.entries(headers).flatMap(([name, values = []]) =>
+    [values].flat().flatMap((value) => [...inHeader(name.toLowerCase(), value, search), ...inText(value, search)]),
+  );
+  // The `code` of a refusal is that of its error.
+  const isLogin = status < 400 && isAboutLogin(requested.replace(/\?.*/s, ""));
+  const all = new Set([...ofHeaders, ...inText(url, search), ...inText(body, { ...search, isLogin })]);
+  const long = [...all].filter(isLongEnough).sort((one, other) => other.length - one.length);
+  return { long, short: search.short };
+}
+
+function inHeader(name: string, value: string, search: Search): readonly string[] {
   if (name === "cookie") return value.split(";").flatMap(inCookie);
   if (name === "set-cookie") return value.split(BETWEEN_COOKIES).flatMap(inCookie);
-  if (!isSecretHeader(name) && !isSecretField(name)) return [];
+  if (!isSecretHeader(name) && !isSecretOrCardField(name)) return [];
+  if (isSecretOrCardField(name)) noted(name, value, search);
   const token = value.replace(/^[a-z-]+ +/i, "");
   const basic = /^basic /i.test(value) ? Buffer.from(token, "base64").toString() : "";
   // Some APIs take their key as the user, without a password.
-  return [token, basic.slice(basic.indexOf(":") + 1) || basic.slice(0, -1)];
+  return [token, ...noted("password", basic.slice(basic.indexOf(":") + 1) || basic.slice(0, -1), search)];
 }
 
 function inCookie(cookie: string): readonly string[] {
@@ -79,60 +117,106 @@ function inCookie(cookie: string): readonly string[] {
   return SESSION_COOKIE.test(name) && value.length >= SECRET_COOKIE_MIN ? [value, decoded(value)] : [];
 }
 
-function inText(text: string, layer: number): readonly string[] {
-  if (layer > LAYERS_MAX || !isLongEnough(text)) return [];
+function inText(text: string, outer: Search): readonly string[] {
+  if (outer.layer > LAYERS_MAX || !isLongEnough(text)) return [];
+  const isLogin = outer.isLogin || BESIDE_OAUTH_CODE.test(text) || isLoginOperation(text);
+  const search = { ...outer, layer: outer.layer + 1, isLogin };
   const document = /^\s*[[{"]/.test(text) ? parseJson(text) : undefined;
-  if (document !== undefined) return inJson(document, layer).flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
+  if (document !== undefined) return inJson(document, search).flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
   const matches = (pattern: RegExp) => [...text.matchAll(pattern)];
   return [
     ...(text.match(SECRET_SHAPE) ?? []),
     ...IN_CONTEXT.flatMap(matches).flatMap(([, value = ""]) => [value, decoded(value)]),
     // A log is redacted line by line.
     ...matches(PRIVATE_KEY).flatMap(([whole, lines = ""]) => [whole, ...lines.split(/\s+|\\[nr]/)]),
-    ...NAMED_VALUES.flatMap(matches).flatMap(([, name = "", value = ""]) => (holdsSecret(name, value) ? value : [])),
-    ...inParameters(text, layer),
+    ...NAMED_VALUES.flatMap(matches).flatMap(([, name = "", value = ""]) =>
+      holdsSecret(name, value, search) ? noted(name, value, search) : [],
+    ),
+    ...inParameters(text, search),
+    ...matches(LINK).flatMap(([link]) => inLink(link, search)),
   ];
 }
 
+function inLink(link: string, search: Search): readonly string[] {
+  const [path = "", query = ""] = link.split(/([?#].*)/s);
+  return [
+    ...secretsInPath(path).flatMap(({ value, after }) => [...noted(`${after}/`, value, search), decoded(value)]),
+    ...(query !== "" && isAboutLogin(path.replace(/^\w+:\/\/[^/]*/, ""))
+      ? inParameters(query, { ...search, isLogin: true })
+      : []),
+  ];
+}
+
+function isLoginOperation(text: string): boolean {
+  return isAboutLogin(GRAPHQL_FIELD.exec(text)?.[1] ?? "");
+}
+
+/** A variable of GraphQL may have any name. The argument that takes it shows what it holds. */
+function inVariables(
+  { query, variables }: { query?: unknown; variables?: unknown },
+  search: Search,
+): readonly string[] {
+  if (typeof query !== "string" || !isMap(variables)) return [];
+  const own = { ...search, isLogin: search.isLogin || isLoginOperation(query) };
+  const byArgument = [...query.matchAll(GRAPHQL_VARIABLE)].flatMap(([, argument = "", name = ""]) => {
+    const value = variables[name];
+    const isPlain = typeof value === "string" || typeof value === "number";
+    return isPlain && holdsSecret(argument, String(value), own) ? noted(name, String(value), own) : [];
+  });
+  const isDeeper = own.isLogin && !search.isLogin;
+  return [...byArgument, ...(isDeeper ? inJson(variables, own) : [])];
+}
+
 /** Without recursion, since a body may have any depth. */
-function inJson(document: unknown, layer: number): readonly string[] {
+function inJson(document: unknown, search: Search): readonly string[] {
   const found: (readonly string[])[] = [];
-  const fields = [{ name: "", value: document, isEnclosed: false }];
-  for (const { name, value, isEnclosed } of fields) {
-    if (Array.isArray(value)) for (const one of value) fields.push({ name, value: one, isEnclosed });
+  const fields = [{ name: "", key: "", value: document, isEnclosed: false }];
+  for (const { name, key, value, isEnclosed } of fields) {
+    if (Array.isArray(value)) for (const one of value) fields.push({ name, key, value: one, isEnclosed });
     else if (typeof value === "object" && value !== null) {
       const entries = Object.entries(value);
+      found.push(inVariables(value, search));
       // As in `{ "name": "api_key", "value": "…" }`.
       const [, label = name] = entries.find(([key, one]) => /^(name|key)$/i.test(key) && typeof one === "string") ?? [];
       const encloses = isEnclosed || isSecretField(name) || name === "auth";
       for (const [key, one] of entries)
-        fields.push({ name: /^value$/i.test(key) ? label : key, value: one, isEnclosed: encloses });
+        fields.push({ name: /^value$/i.test(key) ? label : key, key, value: one, isEnclosed: encloses });
     } else {
       const text = String(value);
       const isInherited = isEnclosed && typeof value === "string" && !LABEL.test(snakeCased(name));
-      found.push(isInherited || holdsSecret(name, text) ? [text] : [], inText(text, layer + 1));
+      found.push(isInherited || holdsSecret(name, text, search) ? noted(key, text, search) : [], inText(text, search));
     }
   }
   return found.flat();
 }
 
-function inParameters(text: string, layer: number): readonly string[] {
+function inParameters(text: string, search: Search): readonly string[] {
   const queryAt = text.search(/[?#;]/);
   return [...text.matchAll(PARAMETER)].flatMap(({ 2: key = "", 3: written = "", index }) => {
     const [name, value] = [decoded(key), decoded(written.replaceAll("+", " "))];
-    const isOfUrl = isSecretParameter(name) || (SESSION_ID.test(snakeCased(name)) && OPAQUE.test(written));
-    if (holdsSecret(name, value) || (isOfUrl && queryAt >= 0 && index >= queryAt))
-      return [written, value, decoded(written)];
-    return inText(value, layer + 1).flatMap((one) => [one, new URLSearchParams({ "": one }).toString().slice(1)]);
+    const isOfUrl =
+      isSecretParameter(name) ||
+      (SESSION_ID.test(snakeCased(name)) && OPAQUE.test(written)) ||
+      (isCodeField(name) && RANDOM_CODE.test(value));
+    if (holdsSecret(name, value, search) || (isOfUrl && queryAt >= 0 && index >= queryAt))
+      return [written, ...noted(name, value, search), decoded(written)];
+    return inText(value, search).flatMap((one) => [one, new URLSearchParams({ "": one }).toString().slice(1)]);
   });
 }
 
 /** A session with a UUID is usually a thing that the API manages, such as a lecture or a checkout. */
-function holdsSecret(name: string, value: string): boolean {
+function holdsSecret(name: string, value: string, { isLogin }: Search): boolean {
   const words = snakeCased(name);
-  if (isSecretField(name) || isCardField(name)) return !LABEL.test(words);
+  if (isSecretOrCardField(name)) return !LABEL.test(words);
+  if (isLogin && isCodeField(name) && LOGIN_CODE.test(value)) return true;
   if (SESSION_ID.test(words)) return OPAQUE.test(value) && !UUID.test(value);
   return /(token|^auth)$/.test(words) && !DATA_TOKEN.test(words) && OPAQUE.test(value);
+}
+
+/** Returns the secret in a list, and notes it with its name if it is a short number. */
+function noted(name: string, secret: string, { short }: Search): readonly string[] {
+  if (SHORT_NUMBER.test(secret) && !isPlainNumberName(name)) short.push({ digits: secret, name });
+  return [secret];
 }
 
 function decoded(text: string): string {

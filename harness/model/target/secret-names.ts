@@ -15,7 +15,20 @@ const SECRET_FIELDS = [
 ];
 /** `token_type` and `password_changed_at` say something about a secret, and hold none. */
 const ABOUT_A_SECRET = /idempot|_(type|name|at|in|ttl|length|url|uri|header|prefix|enabled|required|status|version)$/;
-const OF_A_CARD = /(^|_)(pin|otp|cv[cv]2?)(_?code)?$|card_?number/;
+const OF_A_CARD = [
+  /(^|_)(m?pin|[th]?otp|cv[cvn]2?|csc|mfa|2fa)(_?(code|number|value|token|confirm(ation)?))?$|card_?number/,
+  /(^|_)(verif(y|ication)|security|auth(ori[sz]ation|entication|enticator)?|access|log_?in|sign_?in|sms|e?mail|pass)_?code$/,
+  /(^|_)(factor|one_?time|activation|reset|pairing|challenge|unlock|device|magic|card)_?code$/,
+];
+/** Such a field holds a secret only in a login. Elsewhere it names a coupon, a country, a booking, or an error. */
+const CODE_OF_A_LOGIN = /(^|[.[])(code|token|ticket|confirm(ation)?_?code)\]?$/i;
+const LOGIN_PATH =
+  /(^|_)(o?auth|oidc|sso|log_?in|sign_?in|session|callback|token|verif|confirm|activat|reset|recover|magic|challenge|t?otp|2fa|mfa|(two_?)?factor|passw|unlock|pair)/;
+const OF_A_SHOP = /coupon|promo|discount|voucher|referral|product|countr|currenc/;
+/** These tokens name a card, a page, or one request. */
+export const DATA_TOKEN = /card|pay|source|client|request|idempot|dedup|page|next/;
+const PLAIN_NUMBER =
+  /(^|_)((uu)?id|amount|price|total|sum|balance|cost|fee|tax|cent|credit|point|quantity|qty|stock|count|limit|attempt|size|length|order|invoice|sku|year|zip|port|status|version|expire|timeout|second|ms)s?(_minor)?$|(error|status|coupon|promo|country|zip|postal|product)_?code$/;
 const SECRET_PARAMETER = /^(key|auth|sig|hmac)$|(token|signature)$/;
 const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
 
@@ -27,7 +40,32 @@ export function isSecretField(name: string): boolean {
 
 /** A PIN, a one-time code, or a number on a card. */
 export function isCardField(name: string): boolean {
-  return OF_A_CARD.test(snakeCased(name));
+  return OF_A_CARD.some((one) => one.test(snakeCased(name)));
+}
+
+export function isSecretOrCardField(name: string): boolean {
+  return isSecretField(name) || isCardField(name);
+}
+
+/** Such as `invite_token`. */
+export function isTokenField(name: string): boolean {
+  const words = snakeCased(name.replace(/.*\//, ""));
+  return /(token|secret)$/.test(words) && !DATA_TOKEN.test(words);
+}
+
+/** An amount, a count, or an id. It stays readable even if it is equal to a PIN. */
+export function isPlainNumberName(name: string): boolean {
+  return PLAIN_NUMBER.test(snakeCased(name));
+}
+
+export function isCodeField(name: string): boolean {
+  return CODE_OF_A_LOGIN.test(name);
+}
+
+/** `name`: a path, or an operation of GraphQL. */
+export function isAboutLogin(name: string): boolean {
+  const words = snakeCased(name);
+  return LOGIN_PATH.test(words) && !OF_A_SHOP.test(words);
 }
 
 /** In the query of a URL. */

@@ -11,13 +11,14 @@ import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { forgetSeen, hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
 import { requestsOfGroups } from "./related.ts";
+import { isShortSecret, type ShortSecret, withoutShortSecrets } from "./short-secrets.ts";
 import type { TargetFile } from "./target.ts";
 import { webhooksOf } from "./target-dependencies.ts";
 import { forgetTokens, noteTokenNews, withoutTokens } from "./tokens.ts";
 
 /** Shorter texts also occur by chance, and would be replaced everywhere. */
 export const SECRET_CHARACTERS_MIN = 4;
-/** Shorter numbers are often amounts or counts. Without them, a body could not be judged. */
+/** Shorter numbers are often amounts or counts. They are hidden only where the words around them show a secret. */
 const SECRET_DIGITS_MIN = 8;
 const SECRET_HEADER = /auth|token|secret|cookie|key|password|session|signature|credential/i;
 const SECRET_FIELD = /(token|secret|password|assertion|key)$/i;
@@ -27,7 +28,7 @@ const SECRET_COLUMN =
 /** Headers that any client sends, with values that are no secrets. */
 const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 const JSON_WORDS = new Set(["true", "false", "null"]);
-const REDACTED = "[redacted]";
+export const REDACTED = "[redacted]";
 /** Shorter cookies beside the session are settings, such as a language. */
 export const SECRET_COOKIE_MIN = 16;
 /** Repeated headers are joined with commas. A comma in a date is not followed by `name=`. */
@@ -63,6 +64,10 @@ function hostsIn(value: string): readonly string[] {
 export function keepToken(token: string, response = ""): void {
   const found = [token, ...secretFields(parseJson(response))].filter(isLongEnough);
   for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
+}
+
+export function keepShortSecret(secret: ShortSecret): void {
+  noteTokenNews(secret);
 }
 
 /** Other cookies may name an order, which must stay readable in bodies and rows. Headers show the value of no cookie. */
@@ -200,8 +205,10 @@ export function passwordIn(url: string): string[] {
 /** The text with every secret replaced. */
 export function redacted(whole: string, secrets: readonly string[]): string {
   const text = withoutTokens(whole, REDACTED);
-  if (!holdsAny(text, secrets)) return withoutSeen(text);
-  return withoutSeen(secrets.reduce((clean, secret) => clean.replaceAll(secret, standIn(secret)), text));
+  const clean = holdsAny(text, secrets)
+    ? secrets.reduce((rest, one) => rest.replaceAll(one, standIn(one)), text)
+    : text;
+  return withoutShortSecrets(withoutSeen(clean), REDACTED);
 }
 
 /**
@@ -242,6 +249,7 @@ export function redactedHeaders(
 
 /** A cookie keeps its name. A hash takes the place of its value, so that equal headers stay equal. */
 function redactedHeader(name: string, value: string, secrets: readonly string[]): string {
+  if (isShortSecret(name, value)) return REDACTED;
   const text = redacted(value, secrets);
   if (name === "cookie") return text.split(";").map(withoutValue).join(";");
   return name === "set-cookie" ? text.split(BETWEEN_COOKIES).map(withoutValue).join(", ") : text;

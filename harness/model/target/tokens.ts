@@ -2,6 +2,7 @@
  * The tokens that callers get during a run. None is forgotten, because a stored response or a log may repeat an old
  * one.
  */
+import { addShortSecret, forgetShortSecrets, type ShortSecret } from "./short-secrets.ts";
 
 /** Tokens are looked up by so many of their first characters. */
 const BEGINNING_CHARACTERS = 4;
@@ -14,7 +15,7 @@ const listeners = new Set<(news: TokenNews) => void>();
 let loginCount = 0;
 
 /** What the process that writes the logs has to know. */
-export type TokenNews = { readonly token: string } | { readonly login: number; readonly isOver: boolean };
+export type TokenNews = { readonly token: string } | ShortSecret | { readonly login: number; readonly isOver: boolean };
 
 /** Returns the function that ends it. */
 export function listenForTokens(listener: (news: TokenNews) => void): () => void {
@@ -27,12 +28,14 @@ export function knownTokens(): readonly string[] {
 }
 
 export function forgetTokens(): void {
+  forgetShortSecrets();
   tokens.clear();
   lengthsByBeginning.clear();
 }
 
 export function noteTokenNews(news: TokenNews): void {
   if ("token" in news) addToken(news.token);
+  else if ("digits" in news) addShortSecret(news);
   else if (news.isOver) {
     logins.get(news.login)?.end();
     logins.delete(news.login);

@@ -111,7 +111,7 @@ export class Sender {
         over[index]?.();
         landings[index]?.(outcome);
         const attempt = built[index]?.attempt;
-        if (built[index]?.request.exact) keepSecretsOfOutcome(outcome);
+        if (built[index]?.request.exact) keepSecretsOfOutcome(outcome, built[index].request.path);
         if (!messages[index]) {
           journal.record({
             type: "completed",

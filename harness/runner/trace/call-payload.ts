@@ -7,7 +7,10 @@ import { isPattern } from "../../core/field.ts";
 import { parseJson } from "../../core/json.ts";
 import { bodyFields, type Fields, formFields } from "../../model/client/request-fields.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
+import { isCardField } from "../../model/target/secret-names.ts";
 import { isSecretName, redacted } from "../../model/target/secrets.ts";
+import { isShortSecret } from "../../model/target/short-secrets.ts";
+import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
 
 export interface Hidden {
   readonly secrets: readonly string[];
@@ -69,13 +72,17 @@ function fieldsOf(body: string, contentType: string, { pointers }: Hidden): Fiel
 function shownField(name: string, json: string, { secrets, pointers }: Hidden): readonly [string, string] {
   const shownName = redacted(name || "body", secrets).slice(0, NAME_CHARACTERS_MAX);
   const parts = name.replace("?", "").split("/");
+  const parsed = parseJson(json);
+  const text = typeof parsed === "string" ? parsed : json;
   const isPrivate =
+    isCardField(name) ||
+    isShortSecret(name, text) ||
     parts.some((part) => isSecretName(part, false)) ||
     PRIVATE_NAME.test(parts.at(-1) ?? "") ||
     pointers.some((pointer) => `${name}/`.startsWith(`${pointer}/`));
   if (isPrivate) return [shownName, `[hash ${saltedHashOf(json)}]`];
-  const parsed = parseJson(json);
-  const value = redacted(typeof parsed === "string" ? parsed : json, secrets);
-  const isLong = value.length > VALUE_CHARACTERS_MAX;
-  return [shownName, isLong ? `${value.slice(0, VALUE_CHARACTERS_MAX)}… [hash ${saltedHashOf(json)}]` : value];
+  const known = redacted(text, secrets);
+  const value = withoutUnsentSecrets(known);
+  const shown = value.length > VALUE_CHARACTERS_MAX ? `${value.slice(0, VALUE_CHARACTERS_MAX)}…` : value;
+  return [shownName, shown === known ? shown : `${shown} [hash ${saltedHashOf(json)}]`];
 }

@@ -2,6 +2,7 @@
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { type JourneyFile, plainRoute, type RouteAnswer } from "../../../model/target/journeys.ts";
 import type { Responded } from "../../../model/target/operation.ts";
+import { withoutEnvironment } from "../../../model/target/secrets.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
@@ -13,6 +14,8 @@ import { routeOf } from "./route-names.ts";
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
 
 export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
+  /** Earlier releases kept a token of letters in the name of a route, and a snapshot may still have it. Never show it. */
+  readonly formerRoute: string;
   readonly answer: RouteAnswer | undefined;
   /** The checkpoint before the next request. */
   readonly after: Checkpoint;
@@ -31,10 +34,11 @@ export function requestsOf(
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return exchanges.map((one, index) => {
-    const route = routeOf(one.request, one.settled);
+    const route = routeOf(one.request, one.settled, one.pathTokens);
+    const formerRoute = withoutEnvironment(routeOf(one.request, one.settled));
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
-    const answer = answers.get(plainRoute(route));
+    const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
     const evidence = onceEvidenceOf(one, route);
     const onceBy = answer === "allowed" ? undefined : (evidence.onceBy ?? (answer === "once" ? "owner" : undefined));
     const all = target.changes(one.before, one.settled);
@@ -46,6 +50,7 @@ export function requestsOf(
       ...evidence,
       name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
       route,
+      formerRoute,
       answer,
       onceBy,
       response,

@@ -2,6 +2,7 @@
 import { Failure } from "../../../core/fail.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
+import { isShortSecret } from "../../../model/target/short-secrets.ts";
 import type { Play } from "../checkpoints/play.ts";
 import { bodyFieldsOf } from "./body-fields.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -19,7 +20,8 @@ export async function* raisedAmountsOf(
   fits: (raised: RaisedAmount) => Promise<boolean>,
 ): AsyncGenerator<RaisedAmount> {
   const numbers = bodyFieldsOf(request).filter(
-    ({ value }) => isNumeric(String(value)) && Number(value) !== 0 && String(value) !== key,
+    ({ name, value }) =>
+      isNumeric(String(value)) && Number(value) !== 0 && String(value) !== key && !isShortSecret(name, String(value)),
   );
   for (const { name: field, value } of numbers.slice(0, FIELDS_MAX)) {
     let times = 1;

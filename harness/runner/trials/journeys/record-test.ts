@@ -1,4 +1,5 @@
 /** Runs the command of a journey once, and takes a checkpoint before and after each of its requests. */
+import { readFile, writeFile } from "node:fs/promises";
 import { Failure } from "../../../core/fail.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../../environment/start/likely-fix.ts";
@@ -13,6 +14,7 @@ import { type Checkpoint, changedRows } from "../checkpoints/checkpoint.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { epochMsOf, TIME } from "../checkpoints/stored-times.ts";
 import { wholeBodyOf } from "./exact-request.ts";
+import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
 import { seenQueues, type Work } from "./seen-jobs.ts";
 
@@ -30,6 +32,8 @@ export type Pauses = keyof typeof PAUSES_MS;
 
 export interface Exchanged {
   readonly request: HttpRequest;
+  /** The parts of its path that are secrets. */
+  readonly pathTokens: readonly string[];
   /** Null: a stream, or a response that came too late. */
   readonly outcome: Outcome | null;
   readonly tookMs: number;
@@ -71,7 +75,7 @@ export async function recordTest(
   await using recorder = await Recorder.open(
     service,
     journey.port ?? 0,
-    withCheckpoints(target, exchanges, PAUSES_MS[pauses]),
+    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets)),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
   const { origin } = recorder.url;
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
@@ -84,6 +88,7 @@ export async function recordTest(
   await process.exited;
   signal.throwIfAborted();
   await recorder.drained();
+  await redactAgain(log, secrets);
   const problem =
     exit === null
       ? `hangs. If it is only slow, raise journeys.${name}.timeoutMs, which is ${timeoutMs}`
@@ -106,7 +111,20 @@ export async function recordTest(
   return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
 }
 
-function withCheckpoints(target: RestorableTarget, exchanges: (Exchanged & Work)[], pauseMs: number): Around {
+/** A test may print a secret before it sends it. */
+async function redactAgain(log: string, secrets: readonly string[]): Promise<void> {
+  // A log that could not be written has no secret.
+  const text = await readFile(log, "utf8").catch(() => "");
+  const clean = redacted(text, secrets);
+  if (clean !== text) await writeFile(log, clean);
+}
+
+function withCheckpoints(
+  target: RestorableTarget,
+  exchanges: (Exchanged & Work)[],
+  pauseMs: number,
+  tokens: PathTokens,
+): Around {
   const { gate } = target;
   /** A route that had no late work gets no pause the next time. */
   const prompt = new Set<string>();
@@ -116,21 +134,26 @@ function withCheckpoints(target: RestorableTarget, exchanges: (Exchanged & Work)
       .join();
   return async (request, send) => {
     const body = wholeBodyOf(request);
-    keepSecretsOf({ headers: request.headers, url: request.path, body });
+    const message = { headers: request.headers, url: request.path, body };
+    keepSecretsOf(message);
     const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
     // The present time, as in the stamp of an event, is also that of each new row.
     for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
     await target.untilUp();
     const before = await target.checkpoint();
+    const pathTokens = tokens.hideIn(request.path, before);
+    tokens.learnFrom(message);
     gate.reset();
     const from = performance.now();
     // The log of the service waits until the secrets of the response are known.
     const outcome = await asLogin(async () => {
       const got = await gate.asking(send);
-      if (got !== null) keepSecretsOfOutcome(got);
+      if (got !== null) keepSecretsOfOutcome(got, request.path);
       return got;
     });
     const tookMs = performance.now() - from;
+    if (outcome?.kind === "responded")
+      tokens.learnFrom({ ...outcome, body: outcome.body.text, requested: request.path });
     const responded = await target.checkpoint();
     const way = wayNow();
     const reads = gate.heard.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
@@ -143,6 +166,6 @@ function withCheckpoints(target: RestorableTarget, exchanges: (Exchanged & Work)
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
     const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
-    exchanges.push({ request, outcome, tookMs, before, responded, settled, way, reads, ofJobs });
+    exchanges.push({ request, pathTokens, outcome, tookMs, before, responded, settled, way, reads, ofJobs });
   };
 }

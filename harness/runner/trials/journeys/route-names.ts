@@ -7,10 +7,11 @@ const VERSION = /^(v\d[a-z\d.]{0,8}|\d\.\d|\d{4}-\d\d(-\d\d)?|oauth2|2fa|3ds|s3|
 /** The first field of a GraphQL operation, after its alias. */
 const GRAPHQL_FIELD = /^\s*(?:mutation|query)?[^{]*\{\s*(?:\w+\s*:\s*)?(\w+)/;
 
-/** Such as `POST /orders/:id/ship` or `POST /graphql createOrder`. */
-export function routeOf(request: HttpRequest, state: Checkpoint): string {
+/** Such as `POST /orders/:id/ship` or `POST /graphql createOrder`. `tokens`: the secret parts of its path. */
+export function routeOf(request: HttpRequest, state: Checkpoint, tokens: readonly string[] = []): string {
   const tables = [...tablesIn(state).values()];
   const isId = (part: string, index: number): boolean => {
+    if (tokens.includes(part)) return true;
     if (/[\d%@]|^(?=.*[a-z])(.*[A-Z]){4}/.test(part)) return !VERSION.test(part);
     return index > 1 && part !== "" && tables.some(({ rows }) => rows.has(part));
   };

@@ -1,10 +1,11 @@
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isSecretHeader } from "../../../model/target/secret-names.ts";
+import { keepSecretsOf } from "../../sending/recorded-secrets.ts";
 import { changedRows } from "../checkpoints/checkpoint.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
 import { bodyFieldsOf } from "./body-fields.ts";
-import { changed, fieldsOf, headersOf, withReplaced } from "./exact-request.ts";
+import { changed, fieldsOf, headersOf, wholeBodyOf, withReplaced } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 const FIELDS_MAX = 24;
@@ -89,6 +90,8 @@ export function copyOf(
   words: string,
   request: HttpRequest,
 ): FixedRequest {
+  // A changed secret differs from the recorded one only in its last character.
+  keepSecretsOf({ url: request.path, body: wholeBodyOf(request) });
   return { name: `${name} ${words}`, route, request, response, tookMs, onceBy, key };
 }
 

@@ -1,0 +1,63 @@
+/** The parts of a path that look like a credential, by their form and by the word before them. */
+import { snakeCased } from "./secret-names.ts";
+
+/** What follows such a word is no object, so a UUID is a token too. */
+const TAKES_TOKEN = /(^|_)(reset|magic|token|password|otp|unsubscribe|secret)(_|$)|^(verify|confirm)_?e?mail/;
+/** What follows such a word is a token or the id of an object. */
+export const MAY_TAKE_TOKEN =
+  /(^|_)(verif|confirm|activat|invit|recover|unlock|magic|reset|token|share|sign_?in|log_?in|auth$|(web)?hook$|join$)/;
+const TAKES_DIGITS = /(^|_)(otp|totp|pin|passcode|2fa|mfa)$/;
+/** The number of the bot, and its secret. A custom method, as in `/jobs/7:cancel`, is a word. */
+const BOT_TOKEN = /^bot\d+(:|%3A)[\w-]+$|^\d+(:|%3A)(?![a-z]+([A-Z][a-z]+){0,3}$)[\w-]{16,}$/;
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+/** Such as `ord_8Fk2`, a ULID, and an id of MongoDB. */
+const OBJECT_ID = /^[a-z]{2,10}_|^0[\dA-HJKMNP-TV-Z]{25}$|^[\da-f]{24}$/;
+const FILE_NAME = /\.[a-z]{1,5}(:\d+)*$/;
+/** Longer than usual ids, and with all three kinds of characters. */
+const RANDOM = /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d)(?=.*[a-zA-Z\d]{12})[\w-]{32,}$/;
+/** Parts of the words that routes join, as in `/auth/resendverification`. */
+const WORDS = /passw|verif|mail|phone|account|request|confirm|subscri|auth|regist|check|token|code|user|tion|ment/;
+
+export interface PathSecret {
+  readonly value: string;
+  /** The part before it. */
+  readonly after: string;
+}
+
+/** `path` may be a whole URL. Its query is not searched. */
+export function secretsInPath(path: string): readonly PathSecret[] {
+  const parts = path.replace(/^\w+:\/\/[^/]*|[?#;].*/gs, "").split("/");
+  return parts.flatMap((value, index) => {
+    const after = parts[index - 1] ?? "";
+    // A link may name its user first, as in `/reset/7/TOKEN`.
+    const word = /^\d+$|^[A-Z]\w{1,3}$/.test(after) ? (parts[index - 2] ?? "") : after;
+    return index > 0 && isCredential(value, snakeCased(word)) ? { value, after } : [];
+  });
+}
+
+function isCredential(part: string, word: string): boolean {
+  if (BOT_TOKEN.test(part)) return true;
+  if (/^\d+$/.test(part)) return part.length >= 4 && TAKES_DIGITS.test(word);
+  if (FILE_NAME.test(part)) return false;
+  if (TAKES_TOKEN.test(word)) return UUID.test(part) || isOpaque(part);
+  if (UUID.test(part) || OBJECT_ID.test(part)) return false;
+  return RANDOM.test(part) || isRandomLetters(part) || (MAY_TAKE_TOKEN.test(word) && isOpaque(part));
+}
+
+/** Words have more vowels. */
+function isRandomLetters(part: string): boolean {
+  if (!/^[a-z]{16,}$/.test(part) || WORDS.test(part) || !/[^aeiou]{5}/.test(part)) return false;
+  return 4 * part.replace(/[^aeiou]/g, "").length < part.length;
+}
+
+/** It is no word, and no words that a dash or a capital letter joins. */
+function isOpaque(part: string): boolean {
+  if (!/^[\w.~%=-]{8,}$/.test(part)) return false;
+  return part.split(/[-_.~]/).some((run) => {
+    if (/\d/.test(run)) return /[a-z]/i.test(run) && (part.length >= 16 || /\d\D+\d/.test(run)) && run.length >= 8;
+    if (/[a-z]/.test(run) && /[A-Z]/.test(run))
+      return run.length >= 8 && !/^[a-z]*([A-Z]{1,4}[a-z]{2,})*[A-Z]{0,4}$/.test(run);
+    const letters = run.toLowerCase();
+    return run.length > 22 || (!WORDS.test(letters) && (run.length >= 16 || /[^aeiouy]{6}/.test(letters)));
+  });
+}

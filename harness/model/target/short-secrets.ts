@@ -1,0 +1,87 @@
+/**
+ * PINs, one-time codes, and passwords of a few digits. An amount or an id may be equal to one, so the words before a
+ * number decide whether it is hidden.
+ */
+import { isPlainNumberName, isSecretOrCardField, snakeCased } from "./secret-names.ts";
+
+export interface ShortSecret {
+  readonly digits: string;
+  /** Of its field, or the part of the path before it with a slash. */
+  readonly name: string;
+}
+
+/** Longer numbers are replaced everywhere. */
+export const SHORT_NUMBER = /^\d{3,7}$/;
+/** Below this, only a name shows a secret. Three digits are also a status. */
+const ECHO_DIGITS_MIN = 4;
+/** From here on, a number is hardly equal to another by chance. */
+export const UNIQUE_DIGITS_MIN = 6;
+/** No part of a word, a decimal number, a time, or an address. An escape such as `\n` or `%3D` may come before it. */
+const NUMBER = /(?<=^|[^a-zA-Z\d]|\\[nrt]|%[\dA-F]{2})(?<!\d[.:]|%\d?)\d{3,7}(?![a-zA-Z\d]|[.:]\d)/g;
+const BEFORE_CHARACTERS = 60;
+const NEAR_WORDS = 3;
+const UNIT = /^ ?(cents?|eur|usd|gbp|ms|bytes|rows|items|points)\b/i;
+
+/** The names under which each one was seen. */
+const known = new Map<string, Set<string>>();
+/** Each name with a number of digits, such as `code 6`. */
+const forms = new Set<string>();
+
+export function addShortSecret({ digits, name }: ShortSecret): void {
+  known.set(digits, (known.get(digits) ?? new Set<string>()).add(name));
+  forms.add(`${name} ${digits.length}`);
+}
+
+export function forgetShortSecrets(): void {
+  known.clear();
+  forms.clear();
+}
+
+/** For the whole value of a field, a header, or a cell. The service makes a new code in each play, of the same form. */
+export function isShortSecret(name: string, value: string): boolean {
+  if (name === "" || !SHORT_NUMBER.test(value) || isPlainNumberName(name)) return false;
+  const isOfCode = /(code|token)$/i.test(name);
+  if (isOfCode && forms.has(`${name.replace(/.*[/.]/, "")} ${value.length}`)) return true;
+  return known.has(value) && (isOfCode || isSecretOrCardField(name) || value.length >= UNIQUE_DIGITS_MIN);
+}
+
+/** A text that is only a number has no name, and stays. */
+export function withoutShortSecrets(text: string, standIn: string): string {
+  if (known.size === 0 || SHORT_NUMBER.test(text)) return text;
+  return withNumbersHidden(text, standIn, (place) => known.has(place.digits) && isSecretAt(place));
+}
+
+export interface NumberPlace {
+  readonly digits: string;
+  /** The texts next to it. */
+  readonly before: string;
+  readonly after: string;
+  /** The words before it, the nearest first. */
+  words(): readonly string[];
+}
+
+/** A number in JSON without quotes becomes another number. */
+export function withNumbersHidden(text: string, standIn: string, isHidden: (place: NumberPlace) => boolean): string {
+  return text.replace(NUMBER, (digits, at: number) => {
+    const before = text.slice(Math.max(0, at - BEFORE_CHARACTERS), at);
+    const after = text.slice(at + digits.length, at + digits.length + BEFORE_CHARACTERS);
+    const words = () => (before.replace(/\\[nrt]|%[\dA-F]{2}/g, " ").match(/\d?[a-z][\w-]*/gi) ?? []).reverse();
+    if (!isHidden({ digits, before, after, words })) return digits;
+    return /(":|[[,])\s*$/.test(before) && /^\s*[,\]}]/.test(after) ? "9".repeat(digits.length) : standIn;
+  });
+}
+
+function isSecretAt({ digits, before, after, words }: NumberPlace): boolean {
+  const near = words().slice(0, NEAR_WORDS);
+  const [name = ""] = near;
+  const names = known.get(digits);
+  if (before.endsWith("/")) return names?.has(/[^/]*\/$/.exec(before)?.[0] ?? "") ?? false;
+  if (isPlainNumberName(name) && /\w[^\w,;&]*$/.test(before)) return false;
+  if (names?.has(name) || isSecretOrCardField(name)) return true;
+  if (digits.length < ECHO_DIGITS_MIN) return false;
+  if (/\w"?[:=] ?$/.test(before)) return isShortSecret(name, digits);
+  if (digits.length < UNIQUE_DIGITS_MIN && (/\w[-_]$/.test(before) || /^[-_]\w/.test(after))) return false;
+  if (/\w\\*["']?[:=] ?\\*["']$/.test(before)) return true;
+  const telling = near.find((one) => isPlainNumberName(one) || isSecretOrCardField(one) || snakeCased(one) === "code");
+  return !isPlainNumberName(telling ?? "") && !/[€£$#]$/.test(before) && !UNIT.test(after);
+}

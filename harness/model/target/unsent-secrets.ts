@@ -1,0 +1,34 @@
+/**
+ * Hides the codes and links that a service makes by itself, in a log or in a call to a mock. Each play makes new ones,
+ * and no request of the test has them.
+ */
+import { secretsInMessage } from "./message-secrets.ts";
+import { isPlainNumberName, isSecretOrCardField } from "./secret-names.ts";
+import { REDACTED } from "./secrets.ts";
+import { type NumberPlace, withNumbersHidden } from "./short-secrets.ts";
+
+/** Most lines of a log need no search. */
+const MAY_HAVE_CODE = /pin|otp|cv[cvn]|csc|code|pass|pwd/i;
+const LINK = /\/[^\s"'<>\\]{8,2000}/g;
+const NAMES_CODE_LATER = /^ (is|as) (your|the) [\w -]{0,30}(code|pin|otp|password)\b/i;
+/** Without such a word, `code` may be that of an error or a coupon. */
+const OF_A_PERSON = /^(your|the|use|enter|sent|sending|with)$/i;
+
+export function withoutUnsentSecrets(text: string): string {
+  const clean = text.replace(LINK, (link) =>
+    secretsInMessage({ url: link }).reduce((rest, secret) => rest.replaceAll(secret, REDACTED), link),
+  );
+  return MAY_HAVE_CODE.test(clean) ? withNumbersHidden(clean, REDACTED, isNamedAsSecret) : clean;
+}
+
+function isNamedAsSecret({ digits, before, after, words }: NumberPlace): boolean {
+  if (NAMES_CODE_LATER.test(after)) return true;
+  if (!/[a-z\d][\s"'\\:=>]{1,8}$/i.test(before) || /\n\s*$/.test(before)) return false;
+  const [name = "", kind = ""] = words().filter((one) => one !== "is");
+  if (name.toLowerCase() !== "code")
+    return isSecretOrCardField(name) && !isPlainNumberName(name) && name.toLowerCase() !== "pass";
+  return (
+    digits.length > 3 &&
+    (isSecretOrCardField(`${kind} code`) || /^your$/i.test(kind) || (digits.length > 5 && OF_A_PERSON.test(kind)))
+  );
+}
