@@ -35,6 +35,7 @@ interface Search {
   readonly layer: number;
   /** A plain `code` is a secret here. */
   readonly isLogin: boolean;
+  readonly isResponse: boolean;
   /** Gets the numbers that are too short to be replaced everywhere. */
   readonly short: ShortSecret[];
 }
@@ -65,6 +66,9 @@ const LABEL = /(^|_)(user|username|login|e?mail|name|id|type|kind|method|provide
 const SESSION_ID = /(session|sess)(_?id)?$|^sid$/;
 /** A one-time code, or one that is too long to type. */
 const LOGIN_CODE = /^\d{4,}$|^(?![a-z]+([_ .-][a-z]+)+$|[A-Z]+(_[A-Z]+)+$)\S{12,}$|^(?=.*\d)\S{6,}$/;
+const COUPON = /^[A-Z]{4,}-?\d{1,4}$/;
+/** Some APIs report each result with the status 200 and such a number. */
+const RESULT_CODE = /^\d{1,5}$/;
 /** A coupon or a country is shorter, or in capital letters. */
 const RANDOM_CODE = /^(?=.*[a-z])(?=.*\d).*[a-zA-Z\d]{16}/;
 /** The parameters that OAuth sends with its `code`. A `state` may also be a region or a filter. */
@@ -90,7 +94,7 @@ export function secretsInMessage(message: HttpMessage): readonly string[] {
 /** `short`: the numbers that `secretsInMessage` leaves out. */
 export function allSecretsIn(message: HttpMessage): { long: readonly string[]; short: readonly ShortSecret[] } {
   const { headers = {}, url = "", body = "", status = 0, requested = url } = message;
-  const search: Search = { layer: 0, isLogin: false, short: [] };
+  const search: Search = { layer: 0, isLogin: false, isResponse: status > 0, short: [] };
   const ofHeaders = Object.entries(headers).flatMap(([name, values = []]) =>
     [values].flat().flatMap((value) => [...inHeader(name.toLowerCase(), value, search), ...inText(value, search)]),
   );
@@ -205,10 +209,11 @@ function inParameters(text: string, search: Search): readonly string[] {
 }
 
 /** A session with a UUID is usually a thing that the API manages, such as a lecture or a checkout. */
-function holdsSecret(name: string, value: string, { isLogin }: Search): boolean {
+function holdsSecret(name: string, value: string, { isLogin, isResponse }: Search): boolean {
   const words = snakeCased(name);
   if (isSecretOrCardField(name)) return !LABEL.test(words);
-  if (isLogin && isCodeField(name) && LOGIN_CODE.test(value)) return true;
+  const isOtherCode = COUPON.test(value) || (isResponse && RESULT_CODE.test(value));
+  if (isLogin && isCodeField(name) && LOGIN_CODE.test(value) && !isOtherCode) return true;
   if (SESSION_ID.test(words)) return OPAQUE.test(value) && !UUID.test(value);
   return /(token|^auth)$/.test(words) && !DATA_TOKEN.test(words) && OPAQUE.test(value);
 }

@@ -16,9 +16,9 @@ const SECRET_FIELDS = [
 /** `token_type` and `password_changed_at` say something about a secret, and hold none. */
 const ABOUT_A_SECRET = /idempot|_(type|name|at|in|ttl|length|url|uri|header|prefix|enabled|required|status|version)$/;
 const OF_A_CARD = [
-  /(^|_)(m?pin|[th]?otp|cv[cvn]2?|csc|mfa|2fa)(_?(code|number|value|token|confirm(ation)?))?$|card_?number/,
+  /(^|_)(m?pin|[th]?otp|cv[cvn]2?|csc)(_?(code|number|value|token|confirm(ation)?))?$|card_?number/,
   /(^|_)(verif(y|ication)|security|auth(ori[sz]ation|entication|enticator)?|access|log_?in|sign_?in|sms|e?mail|pass)_?code$/,
-  /(^|_)(factor|one_?time|activation|reset|pairing|challenge|unlock|device|magic|card)_?code$/,
+  /(^|_)(mfa|2fa|factor|one_?time|activation|reset|pairing|challenge|unlock|device|magic|card)_?code$/,
 ];
 /** Such a field holds a secret only in a login. Elsewhere it names a coupon, a country, a booking, or an error. */
 const CODE_OF_A_LOGIN = /(^|[.[])(code|token|ticket|confirm(ation)?_?code)\]?$/i;

@@ -1,8 +1,10 @@
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { keepSecretsOf } from "../../runner/sending/recorded-secrets.ts";
 import { payloadOf } from "../../runner/trace/call-payload.ts";
 import type { HttpMessage } from "./message-secrets.ts";
-import { redacted, redactedHeaders } from "./secrets.ts";
+import { forgetSecrets, redacted, redactedHeaders } from "./secrets.ts";
+
+beforeEach(forgetSecrets);
 
 const json = (value: unknown, url = "/pay"): HttpMessage => ({ url, body: JSON.stringify(value) });
 
@@ -72,6 +74,9 @@ test.each([
 test.each<HttpMessage>([
   json({ code: "SAVE2024" }, "/coupons/verify"),
   json({ code: "123456", country_code: "DE" }, "/products"),
+  json({ code: "SAVE20" }, "/checkout/sessions"),
+  json({ mfa: "required" }, "/login"),
+  { ...json({ code: 40001 }, ""), requested: "/login", status: 200 },
   { url: "/regions?code=US&state=CA" },
   { url: "/offers?code=SUMMER2024&state=active" },
   { ...json({ code: 40001 }, ""), requested: "/login", status: 401 },

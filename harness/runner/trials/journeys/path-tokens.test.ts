@@ -1,10 +1,12 @@
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { tableOf } from "../../../model/run/table-state.ts";
-import { redacted } from "../../../model/target/secrets.ts";
+import { forgetSecrets, redacted } from "../../../model/target/secrets.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import { exactRequest } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { routeOf } from "./route-names.ts";
+
+beforeEach(forgetSecrets);
 
 const tables = new Map([["links", tableOf([{ id: "4821", token: "mailedletters" }], ["id"])]]);
 const STATE: Checkpoint = { atMs: 0, states: [{ tables, counters: new Map(), hidden: null }] };
