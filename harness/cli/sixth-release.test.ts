@@ -6,6 +6,7 @@ import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { FIXTURES, unpacked } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
+import type { Report } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const KEPT = join(FIXTURES, "4f3c183b");
@@ -21,8 +22,21 @@ test.each(RUNS)("the target file in %s is read with its snapshot", async (folder
   expect(file.journeys?.["smoke"]).toHaveProperty("saved");
 });
 
-test.each(RUNS)("the history in %s gets the verdicts of 4f3c183b", async (folder) => {
+/** The routes whose pass was not true. No failure changes, and none is new. */
+const CORRECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  records: { "POST /payouts": "inconclusive", "POST /logins": "skip", "GET /schedule": "skip" },
+  counts: { "PUT /nicks": "inconclusive", "POST /logins": "skip" },
+  defects: { "POST /comments": "skip", "POST /rooms": "skip" },
+  "defects-logs": { "POST /notices": "inconclusive", "POST /cards": "inconclusive" },
+};
+
+test.each(RUNS)("the history in %s gets the results of 4f3c183b, apart from corrected passes", async (folder) => {
   const before = await readReport(await unpacked(join(KEPT, folder), "report.json"));
   const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
-  expect(differencesBetween(before, report)).toEqual([]);
+  const resultsIn = ({ routes = [] }: Report) => Object.fromEntries(routes.map(({ route, result }) => [route, result]));
+  expect(resultsIn(report)).toEqual({ ...resultsIn(before), ...CORRECTED[folder] });
+  const isOfFailures = (line: string): boolean =>
+    !/^(verdict: pass -> inconclusive|routes|keys|open questions)/.test(line);
+  expect(differencesBetween(before, report).filter(isOfFailures)).toEqual([]);
+  expect(report.verdict).toBe(folder === "records" ? "inconclusive" : before.verdict);
 });

@@ -27,5 +27,6 @@ export async function updateRoutes(
   if (groups.length === 0) return;
   const isComplete = !route && !bail && !budgetMs && whole.parts.every(({ report }) => report.ending === "done");
   for (const { target } of parts)
-    for (const line of await saveSnapshots(target, groups, isComplete)) process.stderr.write(`${line}\n`);
+    for (const line of await saveSnapshots(target, groups, isComplete ? "only" : "some"))
+      process.stderr.write(`${line}\n`);
 }

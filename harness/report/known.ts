@@ -81,7 +81,8 @@ function seenIn(files: readonly KnownFile[]): readonly Seen[] {
 function isTested({ routes }: Report, { operation }: Defect): boolean {
   if (routes === undefined || operation === undefined) return true;
   return routes.some(
-    (one) => [one.route, ...one.operations].includes(operation) && one.result !== "skip" && !one.obstacles,
+    (one) =>
+      [one.route, ...one.operations].includes(operation) && (one.result !== "skip" || one.repeat) && !one.obstacles,
   );
 }
 

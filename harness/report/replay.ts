@@ -5,7 +5,7 @@
 
 import type { Judgement } from "../judge/judge.ts";
 import { differsAt, relatedEntriesOf } from "../judge/ledger/related-entries.ts";
-import { isWrong } from "../judge/trials/restored/route-tallies.ts";
+import { isWrong } from "../judge/trials/restored/assessment.ts";
 import type { History } from "../model/run/history.ts";
 import type { Result, Violation } from "../model/run/invariant.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";

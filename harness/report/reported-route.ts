@@ -7,9 +7,11 @@ export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
   result: z
     .enum(["pass", "fail", "inconclusive", "skip"])
-    .describe("`skip`: the target file leaves it untested, or no journey reaches it"),
+    .describe(
+      "`skip`: it was not tested. With `repeat`: no trial failed, but its repeat is not safe, or its pass is not proved",
+    ),
   repeat: z
-    .enum(["same-response", "changes-nothing", "other-response", "refused", "runs-again"])
+    .enum(["same-response", "changes-nothing", "other-response", "refused", "server-error", "runs-again"])
     .optional()
     .describe("What the same request does when it comes again. Left out if the run did not see that"),
   status: z.int().optional().describe("The status of that repeat"),
@@ -18,6 +20,18 @@ export const reportedRoute = z.strictObject({
   operations: z.array(z.string()).describe("Its operations in the target file, or its requests in the journeys"),
   notes: z.array(z.string()).optional().describe("Differences that fail nothing"),
   serverErrors: z.array(z.string()).optional().describe("Those of `notes` that are about a server error"),
+  roles: z
+    .array(
+      z.strictObject({
+        name: z.string().describe("A table or a column"),
+        kind: z.enum(["keys", "cache", "request-log", "log"]),
+        source: z.enum(["experiment", "snapshot", "name"]),
+      }),
+    )
+    .optional()
+    .describe("The places that count as no effects, and why"),
+  notCompared: z.array(z.string()).optional().describe("The columns on which its clean plays disagree"),
+  olderSnapshot: z.string().optional().describe("Its snapshot, if that has no `logs` line"),
   obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, even if its failures are known"),
 });
 

@@ -2,11 +2,10 @@
 
 import { randomBytes } from "node:crypto";
 import { probeDirectory } from "../environment/running-target.ts";
-import type { RelatedGroup, RestoredGroup, RestoredTrial } from "../model/run/related.ts";
+import type { RelatedGroup } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
-import type { TrialReview } from "../model/run/restored.ts";
+import type { RouteJudge } from "../model/run/route-judge.ts";
 import type { Step } from "../model/run/scenario.ts";
-import type { StateChange } from "../model/run/state-changes.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
@@ -36,13 +35,11 @@ export interface Stage extends StageParts {
   /** Left out if groups are judged only at their end. */
   readonly trialWatch?: TrialWatch;
   /** Left out by commands that play no trial on a checkpoint. */
-  readonly reviewTrial?: (group: RestoredGroup, trial: RestoredTrial) => TrialReview;
+  readonly routeJudge?: RouteJudge;
   /** Starts one more environment, and stops it after the work. Left out if two environments would share something. */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
   /** For such an environment. It keeps its ids apart from those of the first one, which runs the same scenario. */
   readonly idPrefix?: string;
-  /** What a repeat does again, if the judge will ask whether that is meant. */
-  readonly questionedChange?: (group: RestoredGroup) => StateChange | undefined;
 }
 
 /** Follows the trials of the groups of one scenario. */

@@ -30,6 +30,7 @@ test.each([
   ["POST /a: [once, refused]", /expected one of/],
   ["POST /a: refused\npost /a/: runs again", /a second time/],
   ["- POST /a", /found no map/],
+  ["logs: { audit_log: true }", /expected a list of tables/],
 ])("the snapshot %j is refused", async (text, message) => {
   await expect(read(text)).rejects.toThrow(message);
 });
@@ -38,6 +39,7 @@ test.each([
   [[SAFE], [AGAIN], true],
   [[SAFE, AGAIN], [AGAIN, AGAIN], true],
   [[SAFE], ["changes-nothing"], false],
+  [["server-error"], [AGAIN], false],
   [[SAFE, AGAIN], [AGAIN, SAFE], false],
   [[SAFE, AGAIN], [AGAIN], false],
   [[SAFE], [AGAIN, SAFE], false],
@@ -63,3 +65,22 @@ test.each(["", "{}", '{ "POST /a": "runs again" }', "---\n  POST /a:\n    - runs
     expect([saved, problems]).toEqual([{ "post /a": [SAFE], "post /b": [AGAIN] }, []]);
   },
 );
+
+test.each([
+  ["logs: [audit_log, 'redis:sess:*']", ["audit_log", "redis:sess:*"]],
+  ["Logs:\n  - audit_log\n", ["audit_log"]],
+  ["logs: audit_log, sessions", ["audit_log", "sessions"]],
+  ["logs:", []],
+  ["POST /a: refused", undefined],
+])("the snapshot %j lists the logs %j", (text, logs) => {
+  const snapshot = parseSnapshot(text);
+  expect([snapshot.logs, snapshot.problems]).toEqual([logs, []]);
+});
+
+test("logs are written once, so a name that the owner has removed stays out", () => {
+  const routes = [seen("/a", SAFE)];
+  const text = updatedSnapshot("POST /a: refused", routes, true, ["audit_log", "redis:sess:*"]);
+  expect(parseSnapshot(text)).toMatchObject({ logs: ["audit_log", "redis:sess:*"], saved: { "post /a": [SAFE] } });
+  const edited = text.replace("audit_log, ", "");
+  expect(updatedSnapshot(edited, routes, true, ["audit_log"])).toBe(edited);
+});

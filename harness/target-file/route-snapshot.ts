@@ -22,12 +22,15 @@ import { decodedText } from "./text/text-encoding.ts";
 import { YamlSource } from "./text/yaml-source.ts";
 
 const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords)];
+const LOGS_KEY = /^\s*logs\s*$/i;
 const EXAMPLE = "such as `POST /orders: once`";
 
 interface Snapshot {
   readonly answers: Record<string, RouteAnswer>;
   /** By `plainRoute`. */
   readonly saved: Record<string, readonly RepeatEffect[]>;
+  /** Left out by earlier releases. */
+  logs?: readonly string[];
   /** Each begins with the number of its line. */
   readonly problems: string[];
 }
@@ -42,9 +45,9 @@ export function withSnapshots(file: TargetFile, directory: string): { file: Targ
     try {
       const text = snapshotTextAt(resolve(directory, shown));
       if (text === undefined) return [name, one];
-      const { answers, saved, problems } = parseSnapshot(text);
+      const { answers, saved, logs, problems } = parseSnapshot(text);
       mistakes.push(...problems.map((problem) => ({ path, problem: `${shown}:${problem}` })));
-      return [name, { ...one, routes: { ...answers, ...one.routes }, saved }];
+      return [name, { ...one, routes: { ...answers, ...one.routes }, saved, ...(logs && { logs }) }];
     } catch (error) {
       mistakes.push({ path, problem: `${shown}: ${messageOf(error)}` });
       return [name, one];
@@ -68,16 +71,28 @@ export function parseSnapshot(text: string): Snapshot {
   const lines = source.value ?? {};
   if (!isMap(lines)) return { ...snapshot, problems: [`1: found no map, expected a line for each route, ${EXAMPLE}`] };
   for (const [key, value] of Object.entries(lines)) {
-    const problem = addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
+    const problem = LOGS_KEY.test(key)
+      ? addLogs(snapshot, value)
+      : addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
     if (problem) problems.push(`${source.positionOf([key], true).line}: ${problem}`);
   }
   return snapshot;
 }
 
+/** People also write one name, several with commas, or nothing. Returns what is wrong. */
+function addLogs(snapshot: Snapshot, value: unknown): string | undefined {
+  const names: readonly unknown[] = typeof value === "string" ? value.split(",") : [value ?? []].flat();
+  if (snapshot.logs !== undefined) return "found logs a second time, expected one line with all names";
+  if (!names.every((name) => typeof name === "string"))
+    return `found ${JSON.stringify(value)} for logs, expected a list of tables, such as \`logs: [audit_log, sessions]\``;
+  snapshot.logs = names.map((name) => name.trim()).filter(Boolean);
+  return undefined;
+}
+
 /** Returns what is wrong with the line. */
 function addLine({ answers, saved }: Snapshot, route: string, value: unknown): string | undefined {
   if (!/^\s*[a-z-]+\s+\//i.test(route))
-    return `found ${JSON.stringify(route)}, expected a method and a path, ${EXAMPLE}`;
+    return `found ${JSON.stringify(route)}, expected \`logs\`, or a method and a path, ${EXAMPLE}`;
   const words = [value].flat().map((one) =>
     (typeof one === "string" ? one : "")
       .trim()

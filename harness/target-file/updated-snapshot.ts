@@ -1,5 +1,6 @@
 /** Brings the text of a snapshot up to date. It touches only the lines that change, and never an answer. */
 import { isMap, isNode, parseDocument, stringify } from "yaml";
+import { listItem } from "../model/run/writes.ts";
 import { lostSafety, plainRoute, type RepeatEffect, repeatInWords } from "../model/target/journeys.ts";
 import { parseSnapshot } from "./route-snapshot.ts";
 import { withoutHiddenMarks } from "./text/file-text.ts";
@@ -7,6 +8,9 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 const HEAD = `# What each route does when its request comes again. Commit this file.
 # A run fails if a route that is safe here runs again. \`idemproof run --update-routes\` updates the file.
 # To decide, replace a value: once (it must not run again), allowed (it may), or untested.
+`;
+const ABOUT_LOGS = `# A difference in these logs fails nothing, unless it is a quantity or its route must count once.
+# Remove each name that holds an effect. Keep the line, even if it is empty.
 `;
 
 export interface SeenRoute {
@@ -17,11 +21,19 @@ export interface SeenRoute {
   readonly remark?: string | undefined;
 }
 
-/** `isComplete`: the journey has no other routes, so their lines go. */
-export function updatedSnapshot(old: string | undefined, seen: readonly SeenRoute[], isComplete: boolean): string {
+/**
+ * `isComplete`: the journey has no other routes, so their lines go. `logs` is written only if the file has no such line,
+ * because the owner may have removed a name.
+ */
+export function updatedSnapshot(
+  old: string | undefined,
+  seen: readonly SeenRoute[],
+  isComplete: boolean,
+  logs?: readonly string[],
+): string {
   let text = inBlockStyle(withoutHiddenMarks(old ?? HEAD).replaceAll("\r\n", "\n"));
   const before = text;
-  const { answers, saved } = parseSnapshot(text);
+  const { answers, saved, logs: savedLogs } = parseSnapshot(text);
   const { contents } = parseDocument(text);
   const pairs = isMap(contents) ? contents.items : [];
   const lineStart = (offset: number): number => before.slice(0, offset).lastIndexOf("\n") + 1;
@@ -44,6 +56,10 @@ export function updatedSnapshot(old: string | undefined, seen: readonly SeenRout
       ({ route, effects, remark }) =>
         `${indent}${stringify(route, { lineWidth: 0 }).trim()}: ${wordsOf(effects)}${remark ? ` # ${remark}` : ""}\n`,
     );
+  if (logs !== undefined && savedLogs === undefined) {
+    const lines = `${ABOUT_LOGS}logs: [${logs.map(listItem).join(", ")}]\n`;
+    added.push(`\n${lines.replace(/^(?=.)/gm, indent)}`);
+  }
   if (added.length > 0) text = text.replace(/^\.\.\.\s*$/m, "").replace(/(?<=[^\n])$/, "\n") + added.join("");
   return old !== undefined && text === before ? old : text.replaceAll("\n", old?.match(/\r\n?|\n/)?.[0] ?? "\n");
 }

@@ -5,9 +5,11 @@ import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { routeQuestions } from "../../judge/trials/restored/route-notes.ts";
+import { routeQuestions } from "../../judge/trials/restored/repeat-question.ts";
+import { rolesIn } from "../../judge/trials/restored/route-roles.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
-import { plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
+import { repeatOf } from "../../model/run/restored.ts";
+import { type JourneyFile, plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { snapshotTextAt } from "../../target-file/route-snapshot.ts";
@@ -20,19 +22,25 @@ export function routeGroupsOf({ history }: Judgement): readonly RestoredGroup[] 
   return [...new Map(all.map((one) => [one.name, one])).values()];
 }
 
-/** Resolves to lines for the user. `isComplete`: the journeys have no other routes than those of `groups`. */
+/**
+ * Resolves to lines for the user. `extent`: the `groups` are `some` routes of the journeys, or `all`. With `only`, the lines
+ * of other routes go.
+ */
 export async function saveSnapshots(
   { file, directory }: Target,
   groups: readonly RestoredGroup[],
-  isComplete: boolean,
+  extent: "some" | "all" | "only",
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const [name, journey] of Object.entries(file.journeys ?? {})) {
+  for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
     const path = resolve(directory, snapshotNameOf(name, journey));
     const own = groups.filter(({ restored }) => restored.journey === name);
     const seen = [...grouped(own, ({ restored }) => plainRoute(restored.route)).values()].map(seenRouteOf);
     const old = snapshotTextAt(path);
-    const text = updatedSnapshot(old, seen, isComplete && own.length > 0);
+    // A part of the routes would leave out some logs of a snapshot that has had notes for them.
+    const isWhole = own.length > 0 && (extent !== "some" || Object.keys(journey.saved ?? {}).length === 0);
+    const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
+    const text = updatedSnapshot(old, seen, extent === "only" && own.length > 0, logs);
     if (text !== old) await write(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
     const unsafe = new Set(own.flatMap(({ restored }) => (restored.wasSafe ? restored.route : [])));
@@ -40,6 +48,9 @@ export async function saveSnapshots(
       text === old
         ? `${shownPath(path)} is unchanged`
         : `wrote ${shownPath(path)} with what a repeat does on ${counted(length, "route")}: review and commit it`,
+      ...(logs?.length
+        ? [`it lists ${logs.join(", ")} as logs, by their names: remove each that holds an effect`]
+        : []),
       ...[...unsafe].map(
         (route) =>
           `${route} was safe and now runs again, so its line stays. If you intend that, write \`allowed\` there`,
@@ -49,8 +60,12 @@ export async function saveSnapshots(
   return lines;
 }
 
+function logsIn(groups: readonly RestoredGroup[]): readonly string[] {
+  return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
+}
+
 function seenRouteOf(ways: readonly [RestoredGroup, ...RestoredGroup[]]): SeenRoute {
-  const effects = ways.flatMap(({ restored }) => restored.repeat?.effect ?? []);
+  const effects = ways.flatMap(({ restored }) => repeatOf(restored)?.effect ?? []);
   return {
     route: withoutEnvironment(ways[0].restored.route),
     effects: effects.length === ways.length ? effects : [],

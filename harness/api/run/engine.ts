@@ -10,8 +10,7 @@ import { serversIn, urlOf } from "../../environment/backend.ts";
 import { watchWallClock } from "../../environment/machine/wall-clock.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { reviewTrial } from "../../judge/trials/restored/assessment.ts";
-import { questionedRepeat } from "../../judge/trials/restored/route-notes.ts";
+import { routeJudge } from "../../judge/trials/restored/route-judge.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
@@ -215,8 +214,7 @@ function stageMaker(target: Target, journal: Journal, secrets: readonly string[]
   const now = (): number => Math.round((performance.now() - began) * 1000);
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
-    reviewTrial,
-    questionedChange: (group) => questionedRepeat(group)?.change,
+    routeJudge,
   });
 }
 

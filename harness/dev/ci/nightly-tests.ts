@@ -69,6 +69,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/runner/trials/journeys/races.integration": [
     ["races fail for a distant limit", "with locks, these races pass", "each step of a held race"],
   ],
+  "harness/runner/trials/journeys/true-pass.integration": [
+    ["named as logs,", "named as logs beside", "named as records of keys", "named without a meaning"],
+    ["each defect of the studio fails", "the repaired studio passes"],
+    ["the tries of a job need no answer", "while the snapshot lists it"],
+  ],
   "harness/runner/trials/journeys/slow-services.long": ["the delayed job of an earlier request"],
   "harness/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
   "harness/api/run/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],

@@ -8,6 +8,7 @@ import { clientsPage } from "./clients.ts";
 import { contractPage } from "./contract.ts";
 import { invariantsPage } from "./invariants.ts";
 import { optionsPage } from "./options.ts";
+import { policyPage } from "./policy.ts";
 import { scenariosPage } from "./scenarios.ts";
 import { targetFilePage } from "./target-file.ts";
 import { TOLERANCES_SOURCE, tolerancesPage } from "./tolerances.ts";
@@ -30,6 +31,7 @@ export async function referencePages(): Promise<readonly Page[]> {
     ),
     page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
     page("docs/reference/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
+    page("docs/reference/policy.md", "harness/judge/trials/restored/*policy.ts", policyPage()),
     page(
       "docs/reference/tolerances.md",
       `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`,

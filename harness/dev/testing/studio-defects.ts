@@ -47,10 +47,10 @@ export const defectiveRoutes: Routes = {
     return mark(query).then(() => insert(query).catch(console.error));
   },
   // Two deliveries at once both credit the balance.
-  "POST /topups": ({ key, body }) =>
+  "POST /topups": ({ key, sent, body }) =>
     transaction(async (query) => {
       const [seen] = (await query("select @sent from @@receipts where @key = $1", key)) ?? [];
-      if ((await isNew(query, { key, body })) || (!isFixed && !seen))
+      if ((await isNew(query, { key, sent })) || (!isFixed && !seen))
         await query("update @@members set @balance = @balance + $1", body["amount"]);
     }),
   // This one is correct. Its price follows the clock.
@@ -59,7 +59,7 @@ export const defectiveRoutes: Routes = {
       where @state <> 'left' returning id`;
     if (!(await query(sql))) throw refusal(409);
   },
-  // A race of two loses a notice of the total, and a race for the last refund passes the limit.
+  // A race of two doubles the first notice, and a race for the last refund passes the limit.
   "POST /refunds": ({ body }) =>
     transaction(async (query) => {
       await query(`select id from @@members ${LOCK}`);
@@ -99,15 +99,15 @@ function repeatedDespiteKey(sql: string): Routes[string] {
     });
 }
 
-async function isNew(query: Query, { key, body }: Pick<Call, "key" | "body">): Promise<boolean> {
-  const values = [key, JSON.stringify(body)];
+async function isNew(query: Query, { key, sent }: Pick<Call, "key" | "sent">): Promise<boolean> {
+  const values = [key, sent];
   if (await query("insert into @@receipts values ($1, $2) on conflict do nothing returning 1", ...values)) return true;
   if (await query("select 1 from @@receipts where @key = $1 and @sent = $2", ...values)) return false;
   throw refusal(422);
 }
 
-async function issueCard({ key, body }: Call, isFenced: boolean): Promise<unknown> {
-  const [sent, owner] = [JSON.stringify(body), crypto.randomUUID()];
+async function issueCard({ key, sent, body }: Call, isFenced: boolean): Promise<unknown> {
+  const owner = crypto.randomUUID();
   const claim = `insert into @@tickets as old values ($1, $2, $3, now() + interval '30 s') on conflict (@key) do update
     set @owner = $3, @until = excluded.@until where old.@reply is null and old.@until < now() returning 1`;
   if (!(await query(claim, key, sent, owner))) {

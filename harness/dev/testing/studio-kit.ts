@@ -6,6 +6,8 @@ import { type Naming, renamer } from "./other-names.ts";
 
 export interface Call {
   readonly id: string;
+  /** The path and the body. */
+  readonly sent: string;
   readonly key: string;
   readonly body: Readonly<Record<string, string | number>>;
   readonly response: ServerResponse;
@@ -60,7 +62,13 @@ export function serve(routes: Routes, before: () => Promise<unknown>): void {
       const id = /\d+/.exec(request.url ?? "")?.[0] ?? "";
       const handle = routes[`${request.method} ${request.url?.replace(/\d+/, ":id")}`];
       if (handle === undefined) throw refusal(404);
-      const value = await handle({ id, key: String(request.headers["idempotency-key"]), body, response });
+      const value = await handle({
+        id,
+        sent: `${request.url} ${sent}`,
+        key: String(request.headers["idempotency-key"]),
+        body,
+        response,
+      });
       return response.headersSent || reply(200, value);
     } catch (error) {
       return reply((error as { status?: number }).status ?? 500);

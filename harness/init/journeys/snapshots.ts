@@ -4,7 +4,7 @@ import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.t
 import { loadScenarios } from "../../api/scenarios.ts";
 import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { Failure } from "../../core/fail.ts";
-import { routeQuestions } from "../../judge/trials/restored/route-notes.ts";
+import { routeQuestions } from "../../judge/trials/restored/repeat-question.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { ScenarioWatch } from "../../runner/running-order.ts";
@@ -42,10 +42,10 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
     signal.throwIfAborted();
-    return [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, false))];
+    return [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, "all"))];
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    await saveSnapshots(journeyTarget(given), [], false);
+    await saveSnapshots(journeyTarget(given), [], "some");
     return [`no route was saved: ${error.message}. After the fix, run with --update-routes`];
   }
 }

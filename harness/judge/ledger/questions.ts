@@ -12,7 +12,7 @@ import { unreadWriteReasons, unwatchedStoreReason } from "../../model/run/watch-
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
-import { routeQuestions } from "../trials/restored/route-notes.ts";
+import { routeQuestions } from "../trials/restored/repeat-question.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
 import { harmsOf } from "./harm.ts";
@@ -113,22 +113,28 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   // These need an answer in every file.
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
-  if (run?.undecided === undefined) return [...ofRoutes, ...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
+  const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name)).join(", ");
+  const ofTables =
+    names === ""
+      ? []
+      : [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`];
+  if (run?.undecided === undefined) {
+    // Otherwise the name of a table could turn a failure of a journey into exit code 0.
+    const isAsked = groups.some(({ restored }) => !restored.acceptsQuestions);
+    return [...ofRoutes, ...(isAsked ? ofTables : []), ...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
+  }
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
   // A run that ended early may not have read its tables, and has that as its reason.
   const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
   const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
-  const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name)).join(", ");
   const store = unwatchedStoreReason(gaps);
   const advice = store
     ? `, and ${store}`
     : ": let Idemproof start the database, name it in `tables.on`, or add `effects`";
   return [
     ...ofRoutes,
-    ...(names !== ""
-      ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`]
-      : []),
+    ...ofTables,
     // No line of the target file answers a question about the processor.
     ...callQuestions(history).flatMap(({ name, message }) => (name.endsWith(PROCESSOR) ? [] : message)),
     ...claimQuestions(history).map(

@@ -1,5 +1,6 @@
 /** Which sums stand for effects. Each try may add to a log, a cache, or a record of keys. */
 import { isRecordTable, senseOfColumn, senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { namedAmountsIn } from "../../judge/trials/restored/roles/names.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
@@ -23,7 +24,13 @@ export function isEffect(site: Site, { file: { tables }, changes, steps }: Known
   if (kind === "amount" && sense !== "quantity" && !isMoved) return tables?.count?.includes(site.name) ?? false;
   if (isNamedIn(tables?.count, site)) return true;
   if (own.some(({ expires }) => expires) || steps.some((step) => isOfEachTry(step, place))) return false;
-  return !isRecordTable(place) || (kind === "amount" && sense === "quantity");
+  if (!isRecordTable(place) || (kind === "amount" && sense === "quantity")) return true;
+  return kind === "amount" ? isMoved : kind === "rows" && own.some(hasAmount);
+}
+
+/** A name must not hide a priced row. The amounts inside a document may be those of a stored response. */
+function hasAmount(change: StateChange): boolean {
+  return change.kind === "insert" && namedAmountsIn(change, {}).some((column) => !column.includes("/"));
 }
 
 export function isNamedIn(names: readonly string[] | undefined, { place, column }: Site): boolean {

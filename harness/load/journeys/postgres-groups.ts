@@ -1,8 +1,8 @@
 /** Lets PostgreSQL add up its tables. The rows of a long load would not fit into memory. */
-import { isState } from "../../judge/trials/restored/cell-senses.ts";
+import { isNamedAsAmount, isState } from "../../judge/trials/restored/roles/names.ts";
 import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
-import { isAmountName, type RowGroup } from "./sums.ts";
+import type { RowGroup } from "./sums.ts";
 
 const NUMBER = /^(smallint|integer|bigint|numeric|real|double)[^[]*$/;
 
@@ -53,7 +53,7 @@ export class PostgresGroups implements AsyncDisposable {
 
 function queryOf({ name: table, source, columns }: RestoredTable) {
   const states = columns.filter(({ name, type }) => isState(name) && !/json|time/.test(type));
-  const amounts = columns.filter(({ name, type }) => NUMBER.test(type) && isAmountName(name));
+  const amounts = columns.filter(({ name, type }) => NUMBER.test(type) && isNamedAsAmount(name));
   const words = states.map(({ quoted }) => `case when ${quoted}::text ~* '^[a-z_ -]{1,32}$' then ${quoted}::text end`);
   const cells = ["count(*)::text", ...words, ...amounts.map(({ quoted }) => `sum(${quoted}::numeric)::text`)];
   const sql = `select json_agg(cells) from (select array[${cells}] as cells from ${source} group by ${words.join() || "()"}) as groups`;

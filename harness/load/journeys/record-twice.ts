@@ -5,7 +5,7 @@ import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
 import { scriptOf } from "../../journeys/users/script-writer.ts";
-import { isState } from "../../judge/trials/restored/cell-senses.ts";
+import { isState } from "../../judge/trials/restored/roles/names.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";

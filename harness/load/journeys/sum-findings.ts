@@ -1,6 +1,6 @@
 /** Compares each sum with what the users were told. `harmsOf` decides. */
 
-import { senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../judge/footprints/usual-names.ts";
 import { harmsOf } from "../../judge/ledger/harm.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { Harm } from "../../model/target/harm.ts";
@@ -91,8 +91,11 @@ function excuseOf(
   const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
   if ((count > users / 2 && isUnexplained(finding)) || (isPurged && site.kind !== "calls"))
     return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
-  if (site.kind !== "calls" && site.kind !== "amount" && senseOfTable(site.place) === "maybe-log")
-    return gap(`It may be a log. ${ignore}, or else name it in \`tables.count\``);
+  const isQuantity = site.kind === "amount" && senseOfColumn(site.column ?? "") === "quantity";
+  const mayBeLog = isRecordTable(site.place)
+    ? !isQuantity
+    : site.kind !== "amount" && senseOfTable(site.place) === "maybe-log";
+  if (site.kind !== "calls" && mayBeLog) return gap(`It may be a log. ${ignore}, or else name it in \`tables.count\``);
   if (harm !== "twice" && books.stopped >= count && (harm === undefined || site.kind === "state"))
     return gap("The service may have undone the work of users who stopped halfway: use a lower rate");
   if (!isDisturbed) return undefined;

@@ -1,5 +1,6 @@
 /** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
-import { amountsIn, isState, recordsFailure } from "../../judge/trials/restored/cell-senses.ts";
+import { isNamedAsAmount, isState } from "../../judge/trials/restored/roles/names.ts";
+import { saysFailed } from "../../judge/trials/restored/signs.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 
@@ -35,15 +36,11 @@ export function growth(from: Sums, to: Sums): Sums {
   return new Map(all.filter(([, amount]) => !isSame(amount)));
 }
 
-export function isAmountName(column: string): boolean {
-  return amountsIn({ place: "", kind: "insert", cells: { [column]: "1" } }, {}).length > 0;
-}
-
 /** A row that says that its try has failed is left out. */
 export function addTable(place: string, groups: Iterable<RowGroup>, add: (site: Site, amount: number) => void): void {
   const kinds = new Map<string, Site["kind"] | null>();
   const kindOf = (column: string) => {
-    if (!kinds.has(column)) kinds.set(column, isState(column) ? "state" : isAmountName(column) ? "amount" : null);
+    if (!kinds.has(column)) kinds.set(column, isState(column) ? "state" : isNamedAsAmount(column) ? "amount" : null);
     return kinds.get(column);
   };
   for (const { cells, count } of groups) {
@@ -52,7 +49,7 @@ export function addTable(place: string, groups: Iterable<RowGroup>, add: (site: 
     );
     for (const [column, value] of states)
       add({ name: `${place}.${column} = ${value}`, kind: "state", place, column }, count);
-    if (recordsFailure({ place, kind: "insert", cells: Object.fromEntries(states) })) continue;
+    if (saysFailed({ cells: Object.fromEntries(states) })) continue;
     add({ name: place, kind: "rows", place }, count);
     for (const [column, value] of Object.entries(cells))
       if (kindOf(column) === "amount" && isNumeric(value))

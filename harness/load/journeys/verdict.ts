@@ -132,7 +132,7 @@ function limitsOf({ changes, reader, plays, journeys, stage }: ReadyJourneys, si
       queries: [],
       omitted: [
         ...list(
-          "not counted, because they look like logs, caches, or records, or are in `tables.ignore`",
+          "not counted, because a load takes them for logs, caches, or records by their names, or they are in `tables.ignore`",
           written.filter((one) => !places.has(one) && !plays.uneven.has(one)),
         ),
         ...list(notTwice, uneven.get(true)),

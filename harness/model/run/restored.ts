@@ -2,6 +2,7 @@
 
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
+import type { RoleEvidence } from "./role-evidence.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 
 /**
@@ -30,9 +31,11 @@ export interface RestoredRoute {
   readonly isScheduled?: true;
   /** It is a GET that returns HTML. */
   readonly isPage?: true;
+  /** It is an HTML form with a token, so a double click sends the same token twice. */
+  readonly hasFormToken?: true;
   /** What the target file says about the route. */
   readonly answer?: RouteAnswer;
-  /** Left out if the route was not tested. */
+  /** Left out if the route was not tested. Older histories call a server error `refused`, so read it with `repeatOf`. */
   readonly repeat?: { readonly effect: RepeatEffect; readonly status: number };
   /** Only if it runs again now: what the snapshot says that its repeat did. */
   readonly wasSafe?: RepeatEffect;
@@ -44,13 +47,27 @@ export interface RestoredRoute {
   readonly source?: Source;
   /** Why it was not tested, or not to the end. */
   readonly notTested?: string;
+  /** What is not compared in any trial of the route. */
   readonly varying: Varying;
+  /** By route: what else is not compared in a trial that has a request of that other route. */
+  readonly varyingWith?: Readonly<Record<string, Varying>>;
+  /** Left out by older histories. */
+  readonly evidence?: RoleEvidence;
+  /** Left out if the journey has no snapshot. One of an earlier release has no `logs`. */
+  readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
+  /** The target file says `tables.undecided: warn`. */
+  readonly acceptsQuestions?: true;
   /** The tables that the journey writes, and that none of its statements reads. */
   readonly unread: readonly string[];
   /** The tables and columns that the service writes for any request, even for one that it refuses. */
   readonly ofEachRequest?: readonly string[];
   /** The routes of dependencies without keys, and whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
+}
+
+export function repeatOf({ repeat }: Pick<RestoredRoute, "repeat">): RestoredRoute["repeat"] {
+  const isError = repeat?.effect === "refused" && (repeat.status === 0 || repeat.status >= 500);
+  return isError ? { ...repeat, effect: "server-error" } : repeat;
 }
 
 /** `unknown`: a server error, a request to wait, a page that may say anything, or no response. */
@@ -73,6 +90,12 @@ export interface TrialEnd {
   readonly beforeJobs?: readonly StateChange[];
   /** What was there when the client got its error, before any retry. */
   readonly beforeRetry?: readonly StateChange[];
+  /** Only if it promises "once": its request came once more at the end, and got this. */
+  readonly repeat?: ReadResponse;
+  /** What was there before that repeat, if the repeat changed more than a plain one does. */
+  readonly beforeRepeat?: readonly StateChange[];
+  /** Its leases and locks expired while their owner was held. */
+  readonly hasExpired?: true;
   /** As in its plan. */
   readonly expects?: readonly (readonly string[])[];
   /** Its fault or its hold came in the work after the response. */
@@ -104,6 +127,8 @@ export interface TrialReview {
   readonly hasSurplus: boolean;
   /** Only calls are there too often. No wait can take them back. */
   readonly isFinal: boolean;
+  /** Only records of keys are in question, so one more repeat would decide. */
+  readonly needsRepeat: boolean;
   /** The clean sequences that it may equal, and the one that is nearest among those that were played. */
   readonly sequences: readonly (readonly string[])[];
   readonly nearest: readonly string[];

@@ -1,5 +1,6 @@
 /** What a trial changed since its checkpoint, and how two trials on one checkpoint differ. */
 import { grouped } from "../../core/grouped.ts";
+import { type Deadline, deadlineInWords, isSameDeadline } from "./deadline.ts";
 import type { Row } from "./store-state.ts";
 
 export interface StateChange {
@@ -14,14 +15,26 @@ export interface StateChange {
   readonly was?: Row;
   /** Its store removes it by itself, as it does a cache, a session, or a lock. */
   readonly expires?: true;
+  /** By column: the times that lie ahead, such as the end of a paid period. `cells` has only their days. */
+  readonly times?: Readonly<Record<string, Deadline>>;
 }
 
-/** By table or `table.column`: what equal clean plays disagree on. `value`: what they write. `write`: whether they do. */
-export type Varying = Readonly<Record<string, "value" | "write">>;
+/**
+ * By table or `table.column`: what equal clean plays disagree on. `value`: what they write. `write`: whether they do.
+ * `time`: the time of day.
+ */
+export type Varying = Readonly<Record<string, "value" | "write" | "time">>;
 
 export type StateDifference = { readonly change: StateChange } & (
   | { readonly side: "extra" | "missing"; readonly column?: undefined }
-  | { readonly side: "other"; readonly column: string; readonly found: string | null; readonly due: string | null }
+  | {
+      readonly side: "other";
+      readonly column: string;
+      readonly found: string | null;
+      readonly due: string | null;
+      /** Only for two times of one day: how many seconds later the found one is. */
+      readonly laterBy?: number;
+    }
 );
 
 type Changes = readonly StateChange[];
@@ -84,15 +97,28 @@ function otherCells(change: StateChange, other: StateChange, varying: Varying): 
     const [found, due] = [ofFound?.[column] ?? null, ofDue?.[column] ?? null];
     const varies = varying[`${change.place}.${column}`];
     const isEqual = found === due || varies === "write" || (varies === "value" && found !== null && due !== null);
-    return isEqual ? [] : { change, side: "other", column, found, due };
+    if (!isEqual) return { change, side: "other", column, found, due };
+    return varies === undefined ? otherTime(change, column, change, other) : [];
   });
+}
+
+/** For cells with the same day. A change that is left out has kept the time of the checkpoint. */
+function otherTime(change: StateChange, column: string, ...sides: (StateChange | undefined)[]): StateDifference | [] {
+  const [found, due] = sides.map((one) => one?.times?.[column]);
+  const isKept = sides.some((one) => one?.cells[column] === undefined);
+  if (found && due ? isSameDeadline(found, due) : !(found ?? due) || !isKept) return [];
+  const laterBy = (found?.ahead ?? 0) - (due?.ahead ?? 0);
+  return { change, side: "other", column, found: deadlineInWords(found), due: deadlineInWords(due), laterBy };
 }
 
 function unpaired(change: StateChange, side: "extra" | "missing", varying: Varying): readonly StateDifference[] {
   if (change.kind !== "update") return [{ change, side }];
   return Object.entries(change.cells).flatMap(([column, value]) => {
-    if (varying[`${change.place}.${column}`] === "write") return [];
+    const varies = varying[`${change.place}.${column}`];
     const old = change.was?.[column] ?? null;
+    if (varies === "write" || (old === value && varies !== undefined)) return [];
+    if (old === value)
+      return otherTime(change, column, ...(side === "extra" ? [change, undefined] : [undefined, change]));
     const [found, due] = side === "extra" ? [value, old] : [old, value];
     return { change, side: "other", column, found, due };
   });

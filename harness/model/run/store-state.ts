@@ -1,4 +1,5 @@
 /** All that one store holds at one moment, as rows of tables. A checkpoint is one such state for each store of a run. */
+import type { ColumnType } from "./role-evidence.ts";
 
 /** Each value as text, by its column. A time is in ISO 8601 or SQL form, and is UTC unless it names its zone. */
 export type Row = Readonly<Record<string, string | null>>;
@@ -8,6 +9,8 @@ export interface TableState {
   readonly rows: ReadonlyMap<string, Row>;
   /** The columns that identify a row. */
   readonly key: readonly string[];
+  /** What its schema says. A column of whole numbers that is no foreign key is left out. */
+  readonly types?: Readonly<Record<string, ColumnType>>;
   /** Its rows are the calls that this dependency has executed at one route. */
   readonly dependency?: string;
   /** Its rows are jobs or messages, and the service itself has taken one. */

@@ -2,7 +2,12 @@
 import type { Row, TableState } from "./store-state.ts";
 
 /** Keeps the order of the rows. Returns `before` itself if it has the same rows. */
-export function tableOf(rows: readonly Row[], key: readonly string[], before?: TableState): TableState {
+export function tableOf(
+  rows: readonly Row[],
+  key: readonly string[],
+  before?: TableState,
+  types?: TableState["types"],
+): TableState {
   if (before !== undefined && areSameRows(rows, rowsOf(before))) return before;
   const byId = new Map<string, Row>();
   const counts = new Map<string, number>();
@@ -13,7 +18,7 @@ export function tableOf(rows: readonly Row[], key: readonly string[], before?: T
     // Two keys have the same text if their values contain commas.
     byId.set(key.length > 0 && count === 1 ? id : `${id}#${count}`, row);
   }
-  return { rows: byId, key };
+  return { rows: byId, key, ...(types && { types }) };
 }
 
 export function rowsOf(table: TableState | undefined): readonly Row[] {

@@ -30,8 +30,17 @@ export type ObjectStep =
   | { readonly do: "deliver"; readonly members: readonly string[]; readonly isOneReplica?: boolean }
   /** The others arrive one after another while the member's handler is held. Those that do not exist yet follow it. */
   | { readonly do: "hold"; readonly member: string; readonly at: HoldPoint; readonly meanwhile: readonly string[] }
-  /** Only on a checkpoint: the second member runs while the first waits at this point. Without one, the next poll runs. */
-  | { readonly do: "overtake"; readonly members: readonly string[]; readonly at: HandlerPoint; readonly isAfter?: true }
+  /**
+   * Only on a checkpoint: the second member runs while the first waits at this point. Without one, the next poll runs.
+   * `pauseMs`: before that, the stored times become so much older, so that the lease of the first one expires.
+   */
+  | {
+      readonly do: "overtake";
+      readonly members: readonly string[];
+      readonly at: HandlerPoint;
+      readonly isAfter?: true;
+      readonly pauseMs?: number;
+    }
   /** The statements of two members run in this order. */
   | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }
   /**
@@ -98,4 +107,9 @@ export interface AfterRepeats {
   readonly objects?: number;
   /** Without it, the service then accepts only one more. */
   readonly hasRoom?: true;
+}
+
+/** Two requests race for the last place. */
+export function isRaceForLimit({ start }: TrialPlan): boolean {
+  return start !== undefined && "repeats" in start && !start.hasRoom;
 }

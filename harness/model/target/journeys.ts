@@ -7,9 +7,14 @@ import { signSchema } from "./signature.ts";
 export const ROUTE_ANSWERS = ["once", "allowed", "untested"] as const;
 export type RouteAnswer = (typeof ROUTE_ANSWERS)[number];
 
-/** What the same request does when it comes a second time. All but the last are safe. */
-export const REPEAT_EFFECTS = ["same-response", "changes-nothing", "refused", "runs-again"] as const;
+/** What the same request does when it comes a second time. */
+export const REPEAT_EFFECTS = ["same-response", "changes-nothing", "refused", "server-error", "runs-again"] as const;
 export type RepeatEffect = (typeof REPEAT_EFFECTS)[number];
+
+/** A server error may be an accident, such as two rows in one second. The next repeat may then run again. */
+export function isSafeRepeat(effect: string | undefined): boolean {
+  return effect !== "runs-again" && effect !== "server-error";
+}
 
 export const journey = z.strictObject({
   command: z
@@ -43,6 +48,13 @@ export const journey = z.strictObject({
     .describe(
       "How many copies of the service share the trials. Default: up to 3, by the number of routes and of cores",
     ),
+  pauseMs: z
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      "The longest pause of a process that holds a lease or a lock. Shorter leases expire in a trial, and both owners go on. 0: no such trial. Default: 600000",
+    ),
   snapshot: z
     .string()
     .min(1)
@@ -61,6 +73,8 @@ export const journey = z.strictObject({
 export type JourneyFile = z.output<typeof journey> & {
   /** From its snapshot, by `plainRoute`: an effect for each way in which the journey uses the route. */
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
+  /** From its snapshot: the tables and columns that count as logs. One of an earlier release has none. */
+  readonly logs?: readonly string[];
 };
 
 export function snapshotNameOf(name: string, { snapshot }: Pick<JourneyFile, "snapshot">): string {
@@ -77,7 +91,7 @@ export function repeatInWords(effect: RepeatEffect): string {
  */
 export function lostSafety(was: readonly RepeatEffect[], now: readonly (RepeatEffect | undefined)[]): boolean {
   const again = (all: typeof now): number => all.filter((one) => one === "runs-again").length;
-  return again(now) > again(was) && now.length - again(now) < was.length - again(was);
+  return again(now) > again(was) && now.length - again(now) < was.filter(isSafeRepeat).length;
 }
 
 /** People write a parameter as `:orderId`, `{id}`, `<id>`, or `*`. */

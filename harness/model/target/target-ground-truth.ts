@@ -61,7 +61,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What a write does to the run if the evidence does not show whether it is an effect. `inconclusive`: the run exits with 3, also if it watched no effect, or cannot tell whether a blocked key becomes free. Default: `warn`, which keeps the exit code",
+            "What a write does to the run if the evidence does not show whether it is an effect. `inconclusive`: the run exits with 3, also if it watched no effect, or cannot tell whether a blocked key becomes free. `warn` keeps the exit code. Default: `warn`, except for the questions of a journey",
           ),
         on: watched
           .optional()

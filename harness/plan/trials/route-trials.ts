@@ -15,6 +15,8 @@ export interface HeardPoint {
   readonly isDurable: boolean;
   /** The tables whose changes it commits. */
   readonly commits?: readonly string[] | undefined;
+  /** Its transaction is still open, and now holds a lock on these tables. */
+  readonly isLocking?: boolean;
 }
 
 export interface Handler {

@@ -19,6 +19,7 @@ import { proofOfRun } from "./proof-table.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { leftOutOfRoutes } from "./route-limits.ts";
 import { routeRows } from "./route-rows.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { proofLines } from "./terminal/proof-terminal.ts";
@@ -83,6 +84,7 @@ export function junitReport(given: Report): string {
 function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Suite[] {
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
   const cases = routeRows(report).map(({ route, state, text, notes }) => {
+    const leftOut = leftOutOfRoutes({ routes: report.routes?.filter((one) => one.route === route) });
     const failures = textOf(
       violations.filter((one) => one.route?.name === route),
       causes,
@@ -93,7 +95,7 @@ function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Sui
       verdict: verdictIn(report, state),
       message: text,
       reasons: [text],
-      text: [text, ...notes.map((note) => `note: ${note}`), failures].join("\n").trimEnd(),
+      text: [text, ...[...leftOut, ...notes].map((note) => `note: ${note}`), failures].join("\n").trimEnd(),
       seconds: 0,
     };
   });

@@ -4,15 +4,18 @@ import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
 import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
+import { leftOutOfRoutes } from "./route-limits.ts";
 
 export interface RouteRow {
   readonly route: string;
   readonly method: string;
   readonly path: string;
   readonly state: Report["verdict"] | "known";
-  /** A route that runs again gets no tick, although it passes. */
+  /** In an older report, a route passes although its repeat is not safe. It gets no tick. */
   readonly mark: RouteRow["state"];
   readonly text: string;
+  /** How the summary counts it. */
+  readonly count: keyof typeof COUNTS;
   readonly notes: readonly string[];
 }
 
@@ -21,7 +24,19 @@ const REPEATS = {
   "changes-nothing": "changes nothing",
   "other-response": "another response",
   refused: "refused",
+  "server-error": "server error",
   "runs-again": "runs again",
+};
+
+const COUNTS = {
+  fail: "failed",
+  known: "known to fail",
+  inconclusive: "undecided",
+  pass: "passed",
+  "runs-again": "with a repeat that runs again",
+  "server-error": "with a server error",
+  unproved: "not proved",
+  skip: "not tested",
 };
 
 /** More rows of this kind would bury the results. */
@@ -31,16 +46,22 @@ const UNREACHED_NAMES_MAX = 3;
 export function routeRows(report: Report): readonly RouteRow[] {
   const fresh = report.invariants.flatMap(({ violations }) => violations.filter((one) => !isKnown(report, one)));
   return (report.routes ?? []).map((one) => {
-    const { route, result, repeat, status, notes = [] } = one;
+    const { route, result, status = 0, notes = [] } = one;
+    // An older report calls a server error a refusal.
+    const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
+    const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // A known failure must not hide a new one on its route.
     const reason =
       (result === "fail" && fresh.find((other) => other.route?.name === route)?.route?.problem) || one.reason;
     const [method = "", ...path] = route.split(" ");
     const state = result === "fail" && isAllKnown(report, one) ? "known" : result;
-    const ofRepeat = repeat && `${REPEATS[repeat]}${repeat === "refused" ? ` (${status || "no response"})` : ""}`;
+    const ofRepeat =
+      repeat &&
+      `${REPEATS[repeat]}${repeat === "refused" || repeat === "server-error" ? ` (${status || "no response"})` : ""}`;
     const text = [ofRepeat, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
-    const mark = state === "pass" && repeat === "runs-again" ? "skip" : state;
-    return { route, method, path: path.join(" "), state, mark, text, notes };
+    const mark = state === "pass" && isUnsafe ? "skip" : state;
+    const count = mark !== "skip" || repeat === undefined ? mark : isUnsafe ? repeat : "unproved";
+    return { route, method, path: path.join(" "), state, mark, count, text, notes };
   });
 }
 
@@ -69,21 +90,14 @@ export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | 
 /** A server error comes first, because it may be a lost request. */
 export function allNotes(report: Report): readonly string[] {
   const { serverErrors, others } = notesOfRoutes(report);
-  return [...serverErrors, ...report.notes, ...others];
+  return [...serverErrors, ...leftOutOfRoutes(report), ...report.notes, ...others];
 }
 
 /** Such as `14 routes: 1 failed, 13 passed`. */
 export function routeCounts(report: Report): string {
   const rows = routeRows(report);
-  const words = {
-    fail: "failed",
-    known: "known to fail",
-    inconclusive: "undecided",
-    pass: "passed",
-    skip: "not tested",
-  };
-  const counts = Object.entries(words).flatMap(([state, word]) => {
-    const { length } = rows.filter((one) => one.state === state);
+  const counts = Object.entries(COUNTS).flatMap(([count, word]) => {
+    const { length } = rows.filter((one) => one.count === count);
     return length === 0 ? [] : `${length} ${word}`;
   });
   return rows.length === 0 ? "no route was tested" : `${counted(rows.length, "route")}: ${counts.join(", ")}`;

@@ -1,5 +1,6 @@
 /** Reads from the record of a journey what a failed trial did, and what went wrong. */
 import { extended } from "../../judge/extended.ts";
+import { wordsOf } from "../../judge/trials/restored/route-tallies.ts";
 import { factsOfFailure, regressionIn } from "../../judge/trials/restored/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -67,6 +68,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     !trial.fault &&
     trial.end.responses.every(({ reading }) => reading === "success");
   const symptom = hasTwoWinners ? "both requests succeed" : (OF_RESPONSES[violation.kind] ?? symptomOf(wrong[0]));
+  const words = wordsOf(trial, assessment);
   const regression = regressionIn(group, trial);
   const route: FailedRoute = {
     name,
@@ -74,8 +76,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     disturbance: DISTURBANCES[trial.kind] ?? "race",
     places: places.length > 0 ? places : ["response"],
     ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),
-    problem: `${regression.length > 0 ? "was safe, now " : ""}${symptom} ${occasionOf(trial, partners[0])}`,
-    trial: trial.words,
+    problem: `${regression.length > 0 ? "was safe, now " : ""}${symptom} ${occasionOf(trial, partners[0])}${words === trial.words ? "" : ", and then a repeat"}`,
+    trial: words,
     got,
     expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
     details: [...regression, ...details],
@@ -103,6 +105,7 @@ function symptomOf(worst: StateDifference | undefined): string {
 
 function occasionOf({ kind, fault, end, sent, plan }: ConfirmedTrial, partner: string | undefined): string {
   if (fault) return `after ${FAULTS[fault.id]}${end.isInJob ? " in its job" : ""}`;
+  if (end.hasExpired) return `when ${end.isInJob ? "its job" : "it"} pauses until a lease expires`;
   if (kind === "repeat") return plan?.start ? "after a late repeat" : "after a repeat";
   if (kind === "variation") return "when another request uses the key";
   if (kind === "early") return `when ${partner ?? "its event"} comes early`;

@@ -40,7 +40,8 @@ const QUOTED_CHARACTERS = { wanted: 100, most: 200 };
 export function routeAdvice(failed: FailedTrial): Advice | undefined {
   const { history, group, trial, route } = failed;
   const { trace, attempts } = history;
-  if (trace === undefined || trace.isCut) return undefined;
+  // The trial has damaged the record of the key, and no rule here looks for that cause.
+  if (trace === undefined || trace.isCut || trial.end.beforeRepeat !== undefined) return undefined;
   const deeds = deedsOf(history, trace.steps, attempts);
   const madeBy = (request: Recorded | undefined) =>
     deeds.filter(isStatement).filter(({ makers }) => makers.length === 1 && makers[0] === request);

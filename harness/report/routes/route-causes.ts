@@ -2,9 +2,11 @@
 
 import { shellWord } from "../../core/shell-word.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { assessmentsOf, isWrong } from "../../judge/trials/restored/route-tallies.ts";
+import { isWrong } from "../../judge/trials/restored/assessment.ts";
+import { assessmentsOf } from "../../judge/trials/restored/route-tallies.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
+import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { TRIGGERS } from "../failures/trigger.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../report.ts";
 import { witnessOf } from "../reported-violation.ts";
@@ -105,6 +107,9 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
   if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
   const [place = ""] = theirs.places;
+  // A passed limit, an expired lease, or a lost record of a key must not hide behind the failure of a plain race.
+  const isAlike = occasionOf(lead) === occasionOf(other);
+  if (!isAlike && !(occasionOf(other) === "limit" && ours.places.includes(place))) return false;
   if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
     return (
       theirs.places.some((one) => ours.places.includes(one)) ||
@@ -118,6 +123,11 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
     lead.violation.harm === other.violation.harm &&
     !hasOtherStatement
   );
+}
+
+function occasionOf({ trial: { plan, end } }: Listed): "limit" | "lease" | "final-repeat" | "plain" {
+  if (plan && isRaceForLimit(plan)) return "limit";
+  return end.hasExpired ? "lease" : end.beforeRepeat ? "final-repeat" : "plain";
 }
 
 function causeOf(members: readonly [Listed, ...Listed[]]): Cause {

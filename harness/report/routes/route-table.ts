@@ -2,24 +2,25 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { isProved } from "../../judge/proof/route-defects.ts";
 import { levelOf } from "../../judge/trials/restored/assessment.ts";
-import {
-  recordsOfRepeat,
-  routeNotes,
-  routeObstacles,
-  routeQuestions,
-} from "../../judge/trials/restored/route-notes.ts";
-import { assessmentsOf } from "../../judge/trials/restored/route-tallies.ts";
+import { routeQuestions } from "../../judge/trials/restored/repeat-question.ts";
+import { recordsOfRepeat, routeNotes, routeObstacles } from "../../judge/trials/restored/route-notes.ts";
+import { maskedIn, rolesIn } from "../../judge/trials/restored/route-roles.ts";
+import { countedTrials } from "../../judge/trials/restored/route-tallies.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
+import { repeatOf } from "../../model/run/restored.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
-import { plainRoute } from "../../model/target/journeys.ts";
+import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
 import { operationRows } from "./operation-rows.ts";
 
 const UNREACHED = "not tested: no journey reaches it";
-const WORST_FIRST = ["fail", "inconclusive", "pass", "skip"];
+const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared"] as const;
+const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 
 export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes"> {
   const { run, scenarios } = judgement.history;
@@ -52,35 +53,27 @@ export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
   const isListed = ({ route, operations }: ReportedRoute): boolean =>
     operations.length > 0 || routesBeside(reached, [withBraces(route)]).length > 0;
   const rankOf = ({ result, repeat }: ReportedRoute): number =>
-    2 * WORST_FIRST.indexOf(result) + Number(repeat !== "runs-again");
+    2 * WORST_FIRST.indexOf(result === "skip" && repeat ? "without-tick" : result) + Number(isSafeRepeat(repeat));
+  const isUntested = ({ result, repeat }: ReportedRoute): number => Number(result === "skip" && !repeat);
   return [
     ...grouped(
-      rows.filter(isListed).sort((one, other) => Number(one.result === "skip") - Number(other.result === "skip")),
+      rows.filter(isListed).sort((one, other) => isUntested(one) - isUntested(other)),
       ({ route }) => route,
     ).values(),
   ].map((same) => {
-    const union = (field: "operations" | "notes" | "serverErrors" | "obstacles") => [
-      ...new Set(same.flatMap((one) => one[field] ?? [])),
-    ];
-    const {
-      notes: _,
-      obstacles: __,
-      serverErrors: ___,
-      ...worst
-    } = same.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
-    const [notes, serverErrors, obstacles] = [union("notes"), union("serverErrors"), union("obstacles")];
-    return {
-      ...worst,
-      operations: union("operations"),
-      ...(notes.length > 0 && { notes }),
-      ...(serverErrors.length > 0 && { serverErrors }),
-      ...(obstacles.length > 0 && { obstacles }),
-    };
+    const worst = same.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
+    const lists = LISTS.flatMap((field) => {
+      const items = same.flatMap((one): readonly unknown[] => one[field] ?? []);
+      const distinct = [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+      return distinct.length > 0 || field === "operations" ? [[field, distinct]] : [];
+    });
+    const others = Object.entries(worst).filter(([field]) => !LISTS.some((one) => one === field));
+    return Object.fromEntries([...others, ...lists]);
   });
 }
 
 function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
-  const { route, repeat } = group.restored;
+  const [{ route, snapshot }, repeat] = [group.restored, repeatOf(group.restored)];
   return {
     route,
     ...resultOf(group, report),
@@ -88,6 +81,9 @@ function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
     operations: [group.name],
     ...routeNotes(group),
     obstacles: [...routeObstacles(group)],
+    roles: [...rolesIn(group)],
+    notCompared: maskedIn(group).map(({ name }) => name),
+    ...(snapshot && snapshot.logs === undefined && { olderSnapshot: snapshot.name }),
   };
 }
 
@@ -105,18 +101,27 @@ function resultOf(
       : open(`${failure.problem}, which does not fail this run`);
   if (answer === "untested") return { result: "skip", reason: "not tested: the target file leaves it out" };
   if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
-  const levels = [...assessmentsOf(group)].flatMap(([{ end }, found]) =>
-    end.isSecondPlay && !end.slowPoll ? levelOf(found) : [],
+  const doubts = countedTrials(group).flatMap(([, found]) => (levelOf(found) === "question" ? found.differences : []));
+  const asked = new Set(
+    doubts.flatMap(({ level, difference }) => (level === "question" ? siteOfDifference(difference) : [])),
   );
-  const isUnproved = proof.some(
+  const hasGap = proof.some(
     ({ operation, second, missing }) => operation === group.name && [second, missing].includes("passes"),
   );
-  if (routeQuestions(group).length > 0 || (isUnproved && verdict === "inconclusive") || levels.includes("question"))
-    return open("a question is open");
-  if (routeObstacles(group).length > 0 || levels.includes("failure")) return open("not decided");
+  if (routeQuestions(group).length > 0 || (hasGap && verdict === "inconclusive")) return open("a question is open");
+  if (asked.size > 0) return open(`a question about ${[...asked].join(", ")} is open`);
+  if (routeObstacles(group).length > 0 || countedTrials(group).some(([, found]) => levelOf(found) === "failure"))
+    return open("not decided");
   const rival = failures.find(({ partners }) => partners.includes(route));
   if (rival) return open(`it has a part in the failure of ${rival.name}`);
-  if (answer === "allowed") return { result: "pass", reason: "allowed" };
-  const records = recordsOfRepeat(group);
-  return { result: "pass", ...(records.length > 0 && { reason: `but it adds a row to ${records.join(", ")}` }) };
+  if (!isSafeRepeat(repeatOf(group.restored)?.effect)) return { result: "skip", ...(answer && { reason: answer }) };
+  if (hasGap) return { result: "skip", reason: "not proved: a planted defect would pass" };
+  if (!isProved(group)) return { result: "skip", reason: "not proved: no planted defect would fail it" };
+  const [records, moved] = [recordsOfRepeat(group), maskedIn(group).filter(({ isMoved }) => isMoved)];
+  const limits = [
+    answer === "allowed" && answer,
+    records.length > 0 && `but it adds a row to ${records.join(", ")}`,
+    moved.length > 0 && `not compared, because it varies: ${moved.map(({ name }) => name).join(", ")}`,
+  ].filter(Boolean);
+  return { result: "pass", ...(limits.length > 0 && { reason: limits.join("; ") }) };
 }

@@ -1,11 +1,10 @@
 /** What a restore must know about the tables of a database, and how their values become texts and come back. */
 import { grouped } from "../../core/grouped.ts";
+import type { TypedColumn } from "../column-types.ts";
 import type { MysqlSession } from "./session.ts";
 import { storedTables } from "./table-shapes.ts";
 
-export interface Column {
-  readonly name: string;
-  readonly type: string;
+export interface Column extends TypedColumn {
   readonly isGenerated: boolean;
 }
 
@@ -19,6 +18,8 @@ export interface RestoredTable {
 
 const GENERATED = `select table_name as owner, column_name as name from information_schema.columns
   where table_schema = database() and generation_expression <> ''`;
+const REFERENCES = `select table_name as owner, column_name as name from information_schema.key_column_usage
+  where table_schema = database() and referenced_table_name is not null`;
 const TRIGGERS = `select event_object_table as owner, trigger_name as name from information_schema.triggers
   where trigger_schema = database() order by action_order`;
 const BYTES = /^(\w*(binary|blob|point|linestring|polygon)|geom\w+|vector)\b/;
@@ -29,10 +30,16 @@ export async function readSchema(session: MysqlSession): Promise<readonly Restor
     return (table: string) => byTable.get(table)?.map(({ name }) => String(name)) ?? [];
   };
   const [generatedOf, triggersOf] = [await namesBy(GENERATED), await namesBy(TRIGGERS)];
+  const referencesOf = await namesBy(REFERENCES);
   return [...(await storedTables(session))].map(([table, { shape, types }]) => ({
     name: table,
     key: shape.primaryKey,
-    columns: [...types].map(([name, type]) => ({ name, type, isGenerated: generatedOf(table).includes(name) })),
+    columns: [...types].map(([name, type]) => ({
+      name,
+      type,
+      isGenerated: generatedOf(table).includes(name),
+      isReference: referencesOf(table).includes(name),
+    })),
     triggers: triggersOf(table),
   }));
 }

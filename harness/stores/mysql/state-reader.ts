@@ -1,6 +1,7 @@
 /** Reads all rows and automatic ids of a database. It fetches only the tables whose checksum has changed. */
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { tableOf } from "../../model/run/table-state.ts";
+import { typesOf } from "../column-types.ts";
 import { quoted, type RestoredTable, readSchema, textOf } from "./restored-schema.ts";
 import type { MysqlSession } from "./session.ts";
 
@@ -54,7 +55,10 @@ export class StateReader {
     const tables = new Map<string, TableState>();
     for (const [at, table] of this.schema.entries()) {
       const [known, mark] = [this.#known.get(table.name), String(found?.[`t${at}`])];
-      const state = known?.mark === mark ? known.state : tableOf(await this.#fetch(table), table.key, known?.state);
+      const state =
+        known?.mark === mark
+          ? known.state
+          : tableOf(await this.#fetch(table), table.key, known?.state, typesOf(table.columns));
       this.#known.set(table.name, { mark, state });
       tables.set(table.name, state);
     }

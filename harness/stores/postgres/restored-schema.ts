@@ -1,4 +1,5 @@
 /** What a restore must know about the tables and sequences of a database. */
+import type { TypedColumn } from "../column-types.ts";
 import type { PostgresSession } from "./session.ts";
 
 export interface RestoredTable {
@@ -9,7 +10,7 @@ export interface RestoredTable {
   /** For `from`: with its partitions, and without the tables that inherit from it. */
   readonly source: string;
   readonly key: readonly string[];
-  readonly columns: readonly { name: string; quoted: string; type: string; isGenerated: boolean }[];
+  readonly columns: readonly (TypedColumn & { quoted: string; isGenerated: boolean })[];
   /** Statements for the triggers that fire even in a replica's session. */
   readonly triggers: readonly { off: string; on: string }[];
 }
@@ -40,7 +41,8 @@ const TABLES = `
     array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
       where conrelid = t.oid and contype = 'p' order by attnum) as key,
     array(select json_build_object('name', attname, 'quoted', quote_ident(attname),
-        'type', format_type(atttypid, atttypmod), 'isGenerated', attgenerated <> '')
+        'type', format_type(atttypid, atttypmod), 'isGenerated', attgenerated <> '',
+        'isReference', exists(select from pg_constraint where conrelid = t.oid and contype = 'f' and attnum = any(conkey)))
       from pg_attribute where attrelid = t.oid and attnum > 0 and not attisdropped order by attnum) as columns,
     array(select json_build_object('off', format('alter table %s disable trigger %I', tgrelid::regclass, tgname),
         'on', format('alter table %s enable %s trigger %I', tgrelid::regclass,

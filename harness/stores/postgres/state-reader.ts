@@ -1,6 +1,7 @@
 /** Reads all rows and sequences of a database. It fetches only what has changed since its last reading. */
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { rowsOf, tableOf } from "../../model/run/table-state.ts";
+import { typesOf } from "../column-types.ts";
 import { SMALL_TABLE_ROWS } from "../restoring.ts";
 import { LARGE_OBJECTS, type LargeObject, largeObjectTable, readLargeObjects } from "./large-objects.ts";
 import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema } from "./restored-schema.ts";
@@ -96,7 +97,7 @@ export class StateReader {
       let state = this.#tables.get(name);
       if (state === undefined || this.#known.get(name)?.mark !== mark) {
         const fetched = mark === "" ? new Map<string, Row>() : await this.#readRows(table);
-        state = tableOf([...fetched.values()], key, state);
+        state = tableOf([...fetched.values()], key, state, typesOf(table.columns));
         const rows = rowsOf(state);
         known.set(name, { mark, rows: new Map([...fetched.keys()].map((version, n) => [version, rows[n] as Row])) });
       }

@@ -43,7 +43,7 @@ export class RestorableFile implements RestorableStore {
     const edited = editedRows(shownOf(saved), tables);
     await this.read();
     const ofTables = [...this.#saved.values()].flatMap(({ name, content }) => {
-      const wanted = saved.get(name);
+      const wanted = tables.get(name)?.rows.size === 0 ? undefined : saved.get(name);
       const isSame = (wanted?.content ?? "") === content && !rowsOf(wanted?.state).some((row) => edited.has(row));
       if (isSame || name === SEQUENCES) return [];
       return [`delete from watched.${quoted(name)}`, ...(wanted === undefined ? [] : inserting(wanted, edited))];

@@ -2,6 +2,7 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Row, TableState } from "../../model/run/store-state.ts";
 import { cellOf, rowsOf, tableOf } from "../../model/run/table-state.ts";
+import { typesOf } from "../column-types.ts";
 import { sqlText } from "../written-row.ts";
 import type { TextRow } from "./file-process.ts";
 import { quoted } from "./table-shapes.ts";
@@ -11,6 +12,7 @@ export interface RestoredTable {
   /** Without generated columns. */
   readonly columns: readonly string[];
   readonly key: readonly string[];
+  readonly types: TableState["types"];
   readonly hasRowid: boolean;
   /** It holds the index of a virtual table, or the automatic ids. It is restored, but not compared. */
   readonly isInternal: boolean;
@@ -24,7 +26,8 @@ export interface SavedTable extends RestoredTable {
 
 export const SEQUENCES = "sqlite_sequence";
 
-export const SCHEMA = String.raw`select t.name, c.name, c.pk, t.wr, t.type
+export const SCHEMA = String.raw`select t.name, c.name, c.pk, t.wr, t.type, c.type,
+    exists(select 1 from pragma_foreign_key_list(t.name, 'watched') f where f."from" = c.name)
   from (select * from pragma_table_list where schema = 'watched' and type in ('table', 'shadow')
     and (name not like 'sqlite\_%' escape '\' or name = '${SEQUENCES}') and name <> 'idemproof_writes') t,
   pragma_table_info(t.name, 'watched') c order by t.name, c.cid`;
@@ -34,6 +37,13 @@ export function tablesIn(schema: readonly TextRow[]): readonly RestoredTable[] {
     name,
     columns: own.map(([, column]) => String(column)),
     key: own.flatMap(([, column, place]) => (place === "0" ? [] : String(column))),
+    types: typesOf(
+      own.map(([, column, , , , type, refers]) => ({
+        name: String(column),
+        type: type ?? "",
+        isReference: refers === "1",
+      })),
+    ),
     hasRowid: own[0]?.[3] === "0",
     isInternal: own[0]?.[4] === "shadow" || name === SEQUENCES,
   }));
@@ -52,7 +62,7 @@ export function savedTable(table: RestoredTable, content: string, before: SavedT
   const rows = cellsIn(content).map((cells) =>
     Object.fromEntries(table.columns.map((column, at) => [column, textOf(cells[at] ?? "NULL")])),
   );
-  return { ...table, content, state: tableOf(rows, table.key, before?.state) };
+  return { ...table, content, state: tableOf(rows, table.key, before?.state, table.types) };
 }
 
 export function inserting(table: SavedTable, edited: ReadonlyMap<Row, Row>): readonly string[] {

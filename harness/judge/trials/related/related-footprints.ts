@@ -6,7 +6,8 @@ import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../
 import { gapsIn } from "../../../model/run/watch-gaps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { keyQuestion } from "../../evidence/calls/key-question.ts";
-import { routeFootprints, routeObstacles, routeQuestions } from "../restored/route-notes.ts";
+import { routeQuestions } from "../restored/repeat-question.ts";
+import { routeFootprints, routeObstacles } from "../restored/route-notes.ts";
 import { routeTallies } from "../restored/route-tallies.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";

@@ -1,80 +1,16 @@
+/** These groups have no evidence, as those of older histories. policy.test.ts has the rules that need some. */
 import { describe, expect, test } from "vitest";
-import { groupOf } from "../../../dev/testing/group-sketch.ts";
-import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
-import type { RestoredRoute } from "../../../model/run/restored.ts";
+import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../../dev/testing/trial-sketch.ts";
+import type { RestoredGroup } from "../../../model/run/related.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
-import { reviewTrial } from "./assessment.ts";
+import { reviewTrial } from "./route-judge.ts";
 import { routeObstacles } from "./route-notes.ts";
 import { routeTallies } from "./route-tallies.ts";
 
-const row = (place: string, cells = {}): StateChange => ({ place, kind: "insert", cells });
-const set = (column: string, was: string, now: string): StateChange => ({
-  place: "wallets",
-  kind: "update",
-  row: "1",
-  cells: { [column]: now },
-  was: { [column]: was },
-});
 const order = () => row("orders", { total: "30" });
 const item = () => row("items", { price: "30" });
 const debit = (now: number) => set("balance", "100", String(now));
 const mail = (): StateChange => ({ place: "POST /mails at mail", kind: "call", cells: {} });
-const FAULT = { kind: "fault", fault: { id: "write-refused", member: "A", place: "orders" } } as const;
-const KEYED = { onceBy: { A: "header" }, repeat: { effect: "same-response", status: 201 } } as const;
-const REFUSES = { repeat: { effect: "refused", status: 409 } } as const;
-
-/** `told`: such as `A500 A201`. */
-function played(
-  told: string,
-  changes: readonly StateChange[],
-  more: Partial<RestoredTrial> = {},
-  end = {},
-): RestoredTrial {
-  const responses = (told.match(/\w+/g) ?? []).map((one) => {
-    const status = Number(one.slice(1));
-    return {
-      member: one.charAt(0),
-      status,
-      reading: status < 400 ? "success" : status < 500 ? "refusal" : "unknown",
-    } as const;
-  });
-  const sent = responses.map(({ member }) => member);
-  return {
-    reference: told,
-    kind: "interleaving",
-    words: told,
-    sent,
-    refused: {},
-    isUnfinished: false,
-    values: {},
-    end: { responses, changes, ...end },
-    ...more,
-  };
-}
-
-function group(
-  clean: Record<string, readonly StateChange[]>,
-  facts: Partial<RestoredRoute> = {},
-  trials: RestoredTrial[] = [],
-): RestoredGroup {
-  return {
-    ...groupOf({ name: "A", kind: "journey", measures: {}, members: ["A"] }, []),
-    restored: {
-      journey: "smoke",
-      route: "A",
-      onceBy: {},
-      repeat: { effect: "runs-again", status: 201 },
-      varying: {},
-      unread: [],
-      faultMay: {},
-      ...facts,
-    },
-    trials: [
-      ...Object.entries({ "": [], ...clean }).map(([told, changes]) => played(told, changes, { kind: "clean" })),
-      ...trials,
-    ],
-  };
-}
 
 const levelOf = (...given: Parameters<typeof reviewTrial>) => reviewTrial(...given).level;
 
@@ -105,13 +41,13 @@ describe("a race", () => {
     expect(levelOf(pair, played("B200 A200", shipped))).toBe("failure");
   });
 
-  test("a column that is named like a count of tries is a note only beside another write", () => {
+  test("a column that is named like a count of tries is a question only beside another write", () => {
     const lost = (column: string, others: StateChange[]) => {
       const once = [set(column, "0", "1"), ...others];
       return levelOf(group({ A200: once, "A200 A200": [set(column, "0", "2"), ...others] }), played("A200 A200", once));
     };
     const paid = set("status", "open", "paid");
-    expect(lost("attempts", [{ ...paid, place: "orders" }])).toBe("note");
+    expect(lost("attempts", [{ ...paid, place: "orders" }])).toBe("question");
     expect(lost("attempts", [])).toBe("failure");
     expect(lost("claimed", [{ ...paid, place: "orders" }])).toBe("failure");
   });
@@ -168,7 +104,7 @@ test("the name of a log excuses neither an amount nor the only write of a keyed 
       played("A201 A201", [...once, ...changes.slice(-1).map((make) => make())]),
     );
   };
-  expect(twice(order, () => row("audit_log"))).toBe("note");
+  expect(twice(order, () => row("audit_log"))).toBe("question");
   expect(twice(order, () => row("credit_history", { amount: "5" }))).toBe("failure");
   expect(twice(() => row("audit_log"))).toBe("failure");
 });
@@ -225,7 +161,7 @@ describe("the exceptions that a verdict needs", () => {
   test("`tables.count` includes a count of tries only if it names the column", () => {
     const route = group({ A201: [order(), set("attempts", "0", "1")] }, KEYED);
     const twice = played("A201 A201", [order(), set("attempts", "0", "2")]);
-    expect(levelOf(withRules(route, { count: ["wallets"] }), twice)).toBe("note");
+    expect(levelOf(withRules(route, { count: ["wallets"] }), twice)).toBe("question");
     expect(levelOf(withRules(route, { count: ["wallets.attempts"] }), twice)).toBe("failure");
   });
 

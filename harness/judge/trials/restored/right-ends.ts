@@ -2,7 +2,7 @@
 
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import type { Reading } from "../../../model/run/restored.ts";
-import { differencesBetween, type StateDifference } from "../../../model/run/state-changes.ts";
+import { differencesBetween, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
 
 import { RUNS_MAX } from "../../../model/run/tolerances.ts";
 
@@ -55,15 +55,26 @@ export function cleanOf({ trials }: RestoredGroup, sequence: Sequence, inStory?:
   );
 }
 
-/** What one clean request writes. */
+/** The changes of one clean request. */
+export function writesOnce(group: RestoredGroup): readonly StateChange[] {
+  return cleanOf(group, [group.name])?.end.changes ?? [];
+}
+
+/** The same, with a changed row divided into its cells. */
 export function writesOfRequest(group: RestoredGroup): readonly StateDifference[] {
-  return differencesBetween(cleanOf(group, [group.name])?.end.changes ?? [], [], group.restored.varying);
+  return differencesBetween(writesOnce(group), [], group.restored.varying);
 }
 
 /** What a second clean request adds to the first. Empty if the two were not played. */
 export function writesOfRepeat(group: RestoredGroup): readonly StateDifference[] {
   const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
   return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.restored.varying) : [];
+}
+
+/** A repeat writes there, although it leaves out other writes of the first request. */
+export function isOfEachTry(group: RestoredGroup, place: string): boolean {
+  const places = new Set(writesOfRepeat(group).map(({ change }) => change.place));
+  return places.has(place) && writesOnce(group).some((one) => !places.has(one.place));
 }
 
 function membersOf({ end }: RestoredTrial): Sequence {

@@ -9,7 +9,9 @@ import type { Tally } from "../../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../../model/run/writes.ts";
 import type { RouteAnswer } from "../../../model/target/journeys.ts";
 import { WEIGHTS } from "../../ledger/harm.ts";
-import { type Assessment, assess, isSurplus, levelOf, type WeighedDifference } from "./assessment.ts";
+import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
+import { isSurplus } from "./differences.ts";
+import { FORMER_NOTES } from "./policy.ts";
 
 const known = new WeakMap<RestoredGroup, ReadonlyMap<RestoredTrial, Assessment>>();
 
@@ -25,15 +27,29 @@ export function assessmentsOf(group: RestoredGroup): ReadonlyMap<RestoredTrial, 
   return all;
 }
 
-export function isWrong(assessment: Assessment): boolean {
-  return ["question", "failure"].includes(levelOf(assessment));
+/** A trial that looks wrong counts only in its second play, and only if no slow poll may still repair it. */
+export function countedTrials(group: RestoredGroup): readonly (readonly [RestoredTrial, Assessment])[] {
+  return [...assessmentsOf(group)].flatMap(([trial, found]) => {
+    const { isSecondPlay, slowPoll } = trial.end;
+    if (!isWrong(found) || (isSecondPlay && !slowPoll)) return [[trial, found] as const];
+    const asked = isSecondPlay ? undefined : askedInstead(group, trial, found);
+    return asked ? [[trial, asked] as const] : [];
+  });
 }
 
-/** By marker. A trial that looks wrong counts only in its second play, and only if no slow poll may still repair it. */
+/** By marker. */
 export function routeTallies(group: RestoredGroup): readonly (readonly [string, readonly Tally[]])[] {
-  return [...assessmentsOf(group)]
-    .filter(([{ end }, found]) => !isWrong(found) || (end.isSecondPlay && !end.slowPoll))
-    .map(([trial, found]) => [trial.reference, talliesOf(group, trial, found)]);
+  return countedTrials(group).map(([trial, found]) => [trial.reference, talliesOf(group, trial, found)]);
+}
+
+/** An older history has no second play for what was a note then, so that can only become a question. */
+function askedInstead(group: RestoredGroup, trial: RestoredTrial, found: Assessment): Assessment | undefined {
+  const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
+  if (group.restored.evidence !== undefined || wasPlayedAgain) return undefined;
+  const weighty = found.differences.filter(({ level }) => level !== "note");
+  if (found.response?.level === "failure" || !weighty.every(({ rule }) => FORMER_NOTES.includes(rule)))
+    return undefined;
+  return { ...found, differences: weighty.map((one) => ({ ...one, level: "question" })) };
 }
 
 export function routeLineOf({ restored: { journey, route } }: RestoredGroup, answer: RouteAnswer): string {
@@ -55,16 +71,16 @@ export function choicesAt(group: RestoredGroup, difference: StateDifference): Qu
 }
 
 function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment): readonly Tally[] {
-  const { response, differences, clean } = found;
+  const { response, differences } = found;
   const weighty = differences.filter(({ level }) => level !== "note");
   const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
-  const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, clean, first));
+  const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, found, first));
   const work = response?.level === "failure" ? response.work : "equal";
   return [...ofState, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
 }
 
-function tallyOf(group: RestoredGroup, trial: RestoredTrial, clean: RestoredTrial, weighed: WeighedDifference): Tally {
-  const { difference, level } = weighed;
+function tallyOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment, weighed: WeighedDifference): Tally {
+  const [{ difference, level }, { clean }] = [weighed, found];
   // Beside a sequence that did nothing, what is there is a part of one execution.
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
   return {
@@ -73,19 +89,24 @@ function tallyOf(group: RestoredGroup, trial: RestoredTrial, clean: RestoredTria
     ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
     isProof: level === "failure",
     isMain: false,
-    amounts: { ...amountsOf(difference, trial, clean), sent: trial.words, after: clean.words },
+    amounts: { ...amountsOf(difference, found), sent: wordsOf(trial, found), after: clean.words },
     choices: choicesAt(group, difference),
   };
 }
 
-export function amountsOf(difference: StateDifference, trial: RestoredTrial, clean: RestoredTrial) {
+/** What happened, with the final repeat if that has done the harm. */
+export function wordsOf({ words, end }: RestoredTrial, { changes }: Assessment): string {
+  return end.beforeRepeat !== undefined && changes === end.changes ? `${words}, then a repeat` : words;
+}
+
+export function amountsOf(difference: StateDifference, { changes, clean }: Assessment) {
   if (difference.side === "other") {
     const { found, due } = difference;
     return { what: siteOfDifference(difference), found: valueInWords(found), expected: valueInWords(due) };
   }
   const { kind, place } = difference.change;
   const things = kind === "call" ? "calls to" : kind === "delete" ? "deleted rows in" : "new rows in";
-  const countIn = ({ end }: RestoredTrial): string =>
-    String(end.changes.filter((one) => one.place === place && one.kind === kind).length);
-  return { what: `the number of ${things} ${place}`, found: countIn(trial), expected: countIn(clean) };
+  const countIn = (all: typeof changes): string =>
+    String(all.filter((one) => one.place === place && one.kind === kind).length);
+  return { what: `the number of ${things} ${place}`, found: countIn(changes), expected: countIn(clean.end.changes) };
 }

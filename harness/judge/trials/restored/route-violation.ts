@@ -5,10 +5,10 @@ import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts
 import { type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { repeatInWords } from "../../../model/target/journeys.ts";
-import { senseOfTable } from "../../footprints/usual-names.ts";
-import { type Assessment, isSurplus } from "./assessment.ts";
-import { isCountOfRequests, isOtherAmount, isState } from "./cell-senses.ts";
-import { amountsOf, routeLineOf } from "./route-tallies.ts";
+import type { Assessment } from "./assessment.ts";
+import { isSurplus } from "./differences.ts";
+import { RANKS, rankOf } from "./roles/rank.ts";
+import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
@@ -18,17 +18,17 @@ export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Ha
   const response = found.response?.level === "failure" ? found.response : null;
   const [worst, ...others] = differences
     .flatMap(({ level, difference }) => (level === "failure" ? difference : []))
-    .sort((one, other) => rankOf(one, harm) - rankOf(other, harm));
-  const state = worst && amountsOf(worst, trial, clean);
+    .sort((one, other) => rankFor(harm, one) - rankFor(harm, other));
+  const state = worst && amountsOf(worst, found);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
-  const { withoutHolding, needsTwoReplicas, responses } = trial.end;
+  const { withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
   const details = [
     also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
-    `Responses: ${responses.map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
+    `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
     withoutHolding && `Without holding, it happened in ${withoutHolding.failed} of ${withoutHolding.tries} tries`,
     needsTwoReplicas && "It was right on one replica. If you never run two processes, write `start.replicas: 1`",
   ].flatMap((text) => text || []);
@@ -40,7 +40,7 @@ export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: As
   const { wrong, response, state, got, details } = factsOfFailure(trial, found, harm);
   const [worst] = wrong;
   const sentences = [
-    `after ${trial.words}, ${got}`,
+    `after ${wordsOf(trial, found)}, ${got}`,
     state && `After ${found.clean.words} it is ${state.expected}`,
     ...regressionIn(group, trial),
     ...details,
@@ -67,17 +67,6 @@ export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): rea
   ];
 }
 
-/** A call or an amount tells a reader most. */
-function rankOf(difference: StateDifference, harm: Harm): number {
-  const { change, side, column = "" } = difference;
-  const mayBeLog = senseOfTable(change.place) === "maybe-log";
-  const traits = [
-    change.kind === "call" && side !== "other",
-    isOtherAmount(difference) && !isCountOfRequests(difference),
-    isState(column),
-    side !== "other" && !mayBeLog,
-    !mayBeLog,
-    true,
-  ];
-  return traits.indexOf(true) + (harm === "twice" && !isSurplus(difference) ? traits.length : 0);
+function rankFor(harm: Harm, difference: StateDifference): number {
+  return rankOf(difference) + (harm === "twice" && !isSurplus(difference) ? RANKS : 0);
 }

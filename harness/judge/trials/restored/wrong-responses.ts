@@ -3,11 +3,15 @@ import type { ReadResponse } from "../../../model/run/restored.ts";
 import { differencesBetween } from "../../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
 import type { Told, WEIGHTS } from "../../ledger/harm.ts";
-import { isOtherAmount, recordsFailure } from "./cell-senses.ts";
-import { cleanOf, countOf } from "./right-ends.ts";
-import { type Comparison, isRecordBesideEffect, type Weight } from "./weight.ts";
+import { varyingIn } from "./differences.ts";
+import { decided, type Weight } from "./policy.ts";
+import { RESPONSE_POLICY } from "./response-policy.ts";
+import { cleanOf, countOf, isOfEachTry } from "./right-ends.ts";
+import { likenessOf } from "./roles/likeness.ts";
+import { roleOf } from "./roles/roles.ts";
+import type { Comparison } from "./violation.ts";
 
-export interface WrongResponse extends Weight {
+interface Finding {
   readonly kind: ViolationKind;
   /** For the ledger: what the client believes, and how the work compares with one execution. */
   readonly told: Told;
@@ -16,26 +20,42 @@ export interface WrongResponse extends Weight {
   readonly expected: string;
 }
 
-/** `isRight`: the state is that of the clean trial. `isExplained`: that trial accepts the same requests. */
-export function wrongResponseIn(comparison: Comparison, isRight: boolean, isExplained: boolean): WrongResponse | null {
-  const { trial } = comparison;
+export interface WrongResponse extends Finding, Weight {}
+
+/** `isRight`: no difference of the state is a failure. */
+export function wrongResponseIn(comparison: Comparison, isRight: boolean): WrongResponse | null {
+  const finding = findingIn(comparison, isRight);
+  return finding && { ...finding, ...decided(RESPONSE_POLICY, { ...comparison, kind: finding.kind, isRight }) };
+}
+
+function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
+  const { trial, explainsResponses } = comparison;
   if (trial.kind === "variation") return replayOfOtherRequest(comparison);
   const hasSuccess = trial.end.responses.some(({ reading }) => reading === "success");
   if (trial.fault && !hasSuccess) return lastingRefusal(comparison, isRight);
-  if (!isExplained) return tooManySuccesses(comparison, isRight);
+  if (!explainsResponses) return TOO_MANY_SUCCESSES;
   return isRight ? (otherResults(comparison) ?? serverError(comparison)) : null;
 }
 
-function replayOfOtherRequest({ group, trial }: Comparison): WrongResponse | null {
+const TOO_MANY_SUCCESSES: Finding = {
+  kind: "extra-effect",
+  told: "success",
+  work: "surplus",
+  found: "more requests succeed than if they come one after another",
+  expected: "the successes and refusals of one order",
+};
+
+function replayOfOtherRequest(comparison: Comparison): Finding | null {
+  const { group, trial } = comparison;
   const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
   if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
   const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((due) =>
-    differencesBetween(trial.end.changes, due, group.restored.varying).every((one) => isRecordBesideEffect(group, one)),
+    differencesBetween(trial.end.changes, due, varyingIn(group, trial)).every(
+      (one) => roleOf(group, one) ?? (isOfEachTry(group, one.change.place) && likenessOf(one, comparison)),
+    ),
   );
   if (!isUnchanged) return null;
   return {
-    // A field may name an object, and not a request.
-    level: group.restored.onceBy[group.name] === "header" || group.restored.answer === "once" ? "failure" : "note",
     kind: "not-refused",
     told: "success",
     work: "lacking",
@@ -44,49 +64,24 @@ function replayOfOtherRequest({ group, trial }: Comparison): WrongResponse | nul
   };
 }
 
-function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): WrongResponse | null {
-  const { onceBy, repeat, varying } = group.restored;
-  const status = trial.end.responses.at(-1)?.status ?? 0;
-  const isBroken = status === 0 || status >= 500;
-  const isStrict = isBroken || group.name in onceBy;
+function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Finding | null {
   const refusal = { told: "refusal-after-failure", expected: "a success for a retry" } as const;
   if (isRight && countOf(clean, group.name, ["success"]) > 0) {
     // That is how this route says "already done".
-    if (status === repeat?.status) return null;
+    if (trial.end.responses.at(-1)?.status === group.restored.repeat?.status) return null;
     const found = "the work is done, but no retry is told so";
-    return { ...refusal, level: isStrict ? "failure" : "note", kind: "refused-despite-effect", work: "equal", found };
+    return { ...refusal, kind: "refused-despite-effect", work: "equal", found };
   }
-  const left = differencesBetween(trial.end.changes, [], varying);
-  const isCleanFailure =
-    !isBroken &&
-    status !== 409 &&
-    onceBy[group.name] !== "event" &&
-    trial.end.changes.some(recordsFailure) &&
-    !left.some((one) => one.change.kind === "call" || isOtherAmount(one));
   return {
     ...refusal,
-    level: isCleanFailure || trial.end.healedBy || (!isStrict && left.length === 0) ? "note" : "failure",
     kind: isRight ? "valid-request-refused" : "refused-after-partial-effect",
     work: "lacking",
     found: `the work is ${isRight ? "not" : "only half"} done, and every retry is refused`,
   };
 }
 
-function tooManySuccesses({ group: { restored }, trial }: Comparison, isRight: boolean): WrongResponse {
-  // Two clients that delete one thing both have what they asked for.
-  const areDeletes = restored.route.startsWith("DELETE ") && trial.sent.every((one) => one.includes(restored.route));
-  return {
-    level: isRight && areDeletes ? "note" : "failure",
-    kind: "extra-effect",
-    told: "success",
-    work: "surplus",
-    found: "more requests succeed than if they come one after another",
-    expected: "the successes and refusals of one order",
-  };
-}
-
 /** A field counts if a plain repeat has it too: a replay may be shorter than the first response. */
-function otherResults({ group, trial }: Comparison): WrongResponse | null {
+function otherResults({ group, trial }: Comparison): Finding | null {
   const { name, restored } = group;
   if (restored.onceBy[name] === undefined || restored.onceBy[name] === "event") return null;
   const idsIn = (all: readonly ReadResponse[] = []) =>
@@ -97,7 +92,6 @@ function otherResults({ group, trial }: Comparison): WrongResponse | null {
   );
   if (field === undefined) return null;
   return {
-    level: "failure",
     kind: "several-results",
     told: "success-and-refusal",
     work: "equal",
@@ -106,12 +100,10 @@ function otherResults({ group, trial }: Comparison): WrongResponse | null {
   };
 }
 
-function serverError({ group, trial }: Comparison): WrongResponse | null {
+function serverError({ trial }: Comparison): Finding | null {
   const error = trial.end.responses.find(({ status }) => status >= 500 || status === 0);
   if (trial.fault || trial.kind === "order" || trial.kind === "early" || error === undefined) return null;
   return {
-    // After a race the next retry may succeed. After a repeat, the sender goes on for ever.
-    level: trial.kind === "repeat" && group.name in group.restored.onceBy ? "failure" : "note",
     kind: "server-error",
     told: "success-and-refusal",
     work: "equal",

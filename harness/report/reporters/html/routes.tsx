@@ -2,13 +2,14 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { toldCauses } from "../failures/told-causes.ts";
+import { leftOutOfRoutes } from "../route-limits.ts";
 import { routeRows } from "../route-rows.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
 
 export function Routes({ report }: { report: Report }): VNode | null {
   const rows = routeRows(report);
   if (rows.length === 0) return null;
-  const causes = toldCauses(report);
+  const [causes, leftOut] = [toldCauses(report), leftOutOfRoutes(report)];
   return (
     <table id="routes">
       <thead>
@@ -36,6 +37,15 @@ export function Routes({ report }: { report: Report }): VNode | null {
           );
         })}
       </tbody>
+      {leftOut.length > 0 && (
+        <tfoot>
+          {leftOut.map((note) => (
+            <tr key={note}>
+              <td colSpan={2} class="soft">{`Note: ${note}`}</td>
+            </tr>
+          ))}
+        </tfoot>
+      )}
     </table>
   );
 }

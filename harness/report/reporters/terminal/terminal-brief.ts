@@ -12,6 +12,7 @@ import { nextSteps } from "../gaps/next-steps.ts";
 import { printable } from "../printable.ts";
 import { isUnproved, proofOfRun } from "../proof-table.ts";
 import { type Remark, remarksOf, remarkText } from "../remarks.ts";
+import { leftOutOfRoutes } from "../route-limits.ts";
 import { foldedRoutes, notesOfRoutes, routeCounts } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
@@ -35,6 +36,8 @@ const CAUSES_IN_FULL_MAX = 3;
 /** For a run that does not pass. */
 const REMARK_LINES_MAX = 12;
 
+const MASKED_NAMES_MAX = 6;
+
 type Lines = readonly string[];
 
 export function briefReport(given: Report, options: TerminalOptions): string {
@@ -47,6 +50,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     titleLine(report, colors),
     ...routeLines(routes, colors),
     coverageLine(report),
+    ...leftOutOfRoutes(report, MASKED_NAMES_MAX).map((line) => `${colors.yellow("note:")} ${line}`),
     ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
     ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
   ];

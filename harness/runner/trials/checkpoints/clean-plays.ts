@@ -7,6 +7,7 @@ import {
   type StateChange,
   type StateDifference,
   siteOfDifference,
+  type Varying,
 } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
@@ -21,6 +22,8 @@ import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } fro
 const LATE_MS = 500;
 const LOOK_EVERY_MS = 15;
 
+type Changes = readonly StateChange[];
+
 export type Start = Pick<TrialPlan, "story" | "start">;
 
 interface Manner extends Pick<RestoreOptions, "skipsIds"> {
@@ -29,6 +32,11 @@ interface Manner extends Pick<RestoreOptions, "skipsIds"> {
   readonly agedMs?: number | undefined;
   /** It waits this long in real time, in which delayed jobs of the checkpoint become due. */
   readonly waitsMs?: number;
+}
+
+interface Learning {
+  readonly members?: readonly string[];
+  readonly only?: (difference: StateDifference) => boolean;
 }
 
 export interface CleanPlay {
@@ -66,6 +74,29 @@ export class CleanPlays implements PlaySetting {
     return [...this.#played.values()].map(({ trial }) => trial);
   }
 
+  /** What is not compared in any play of the main request. */
+  get varying(): Varying {
+    const { noise } = this.target;
+    return { ...noise.ofRoute(this.main.route), ...noise.varying };
+  }
+
+  /** By route: what else is not compared in a play that has a request of that route. */
+  get varyingWith(): Readonly<Record<string, Varying>> {
+    const { noise } = this.target;
+    const ofRoute = (route: string): Varying => ({ ...noise.ofRoute(route), ...noise.ofRoute(this.main.route, route) });
+    return Object.fromEntries(this.#otherRoutesIn([...this.requests.keys()]).map((route) => [route, ofRoute(route)]));
+  }
+
+  /** For two plays of these members. */
+  differences(found: Changes, due: Changes, members: readonly string[] = []): readonly StateDifference[] {
+    const others = this.#otherRoutesIn(members).map((route) => this.varyingWith[route]);
+    return differencesBetween(found, due, Object.assign(this.varying, ...others));
+  }
+
+  isEqual(one: Changes, other: Changes): boolean {
+    return this.differences(one, other).length === 0;
+  }
+
   requestOf(member: string): FixedRequest {
     const request = this.requests.get(member);
     if (request === undefined) throw new Error(`${this.main.name} has no member ${member}`);
@@ -97,8 +128,7 @@ export class CleanPlays implements PlaySetting {
     await this.target.settle(this.quietMs, manner.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     const { agedMs } = manner;
     for (const ms of agedMs === undefined ? [] : new Set([Math.min(AGES_MS.lease, agedMs), agedMs])) {
-      await this.target.age(play.base, ms - (play.end.agedMs ?? 0));
-      play.end.agedMs = ms;
+      await play.ageTo(ms);
       await this.target.settle(this.quietMs, POLL_MS_MAX);
     }
     await play.look();
@@ -106,7 +136,7 @@ export class CleanPlays implements PlaySetting {
   }
 
   keep(play: Play, points: readonly HeardPoint[], id = JSON.stringify([[this.main.name], undefined, {}])): CleanPlay {
-    if (play.end.beforeJobs && this.target.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
+    if (play.end.beforeJobs && this.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
     const clean = { play, trial: play.record(), points: [...points] };
     this.#played.set(id, clean);
     return clean;
@@ -143,15 +173,18 @@ export class CleanPlays implements PlaySetting {
     const isOver = async (): Promise<boolean> => {
       const isSettled = this.target.isSettled(this.quietMs + LATE_MS, POLL_MS_MAX);
       const found = await play.look();
-      isEqual = [changes, beforeJobs].some((due) => this.target.isEqual(found, due));
+      isEqual = [changes, beforeJobs].some((due) => this.isEqual(found, due));
       return isEqual || isSettled;
     };
     if (play.open.length > 0) return false;
     await until(isOver, 3 * (this.quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
     // Another replica may only have a cold cache.
     if (isEqual || replica > 0) return isEqual;
-    const { noise, varying, isLastResort } = this.target;
-    const differences = () => differencesBetween(play.end.changes, changes, varying);
+    const { noise, isLastResort } = this.target;
+    const differences = () => this.differences(play.end.changes, changes);
+    // The first two plays may have agreed by chance, or within one minute.
+    const mayVary = (one: StateDifference) => "laterBy" in one || noise.variesInAnyRoute(siteOfDifference(one));
+    this.learnVarying(play.end.changes, changes, { only: mayVary });
     noise.noteTimers(differences());
     noise.leaveOut(differences(), changes, isLastResort && options.restarts === true);
     return differences().length === 0;
@@ -166,17 +199,30 @@ export class CleanPlays implements PlaySetting {
     target.noise.noteTimers(differencesBetween(changes, [], {}));
   }
 
-  /** What two equal plays write differently is not compared. A state is never random. */
-  learnVarying(one: readonly StateChange[], other: readonly StateChange[], only = (_: StateDifference) => true): void {
-    const { varying } = this.target;
-    for (const difference of differencesBetween(one, other, varying).filter(only)) {
-      if (difference.side !== "other" || difference.found === null || difference.due === null) continue;
-      const { change, column, found, due } = difference;
-      if (/status|state/i.test(column) && !found.startsWith("[")) continue;
-      const isUnwritten = [found, due].includes(change.was?.[column] ?? "");
-      // An amount that only one play has moved is a difference in its work.
-      if (!isUnwritten || found.startsWith("["))
-        varying[siteOfDifference(difference)] = isUnwritten ? "write" : "value";
+  /** What two equal plays of these members write differently is not compared. A state is never random. */
+  learnVarying(one: Changes, other: Changes, { members = [], only = () => true }: Learning = {}): void {
+    const others = this.#otherRoutesIn(members);
+    const learned = (others.length > 0 ? others : [undefined]).map((to) =>
+      this.target.noise.ofRoute(this.main.route, to),
+    );
+    for (const difference of this.differences(one, other, members).filter(only)) {
+      const way = wayOfVarying(difference);
+      if (way !== undefined) for (const varying of learned) varying[siteOfDifference(difference)] = way;
     }
   }
+
+  #otherRoutesIn(members: readonly string[]): readonly string[] {
+    const routes = new Set(members.map((member) => this.requestOf(member).route));
+    return [...routes].filter((route) => route !== this.main.route);
+  }
+}
+
+function wayOfVarying(difference: StateDifference): Varying[string] | undefined {
+  if (difference.side !== "other" || difference.found === null || difference.due === null) return undefined;
+  const { change, column, found, due, laterBy } = difference;
+  if (laterBy !== undefined) return "time";
+  if (/status|state/i.test(column) && !found.startsWith("[")) return undefined;
+  if (![found, due].includes(change.was?.[column] ?? "")) return "value";
+  // An amount that only one play has moved is a difference in its work.
+  return found.startsWith("[") ? "write" : undefined;
 }

@@ -1,6 +1,6 @@
 /** What the trials of one route have shown so far, on any recording. It saves the trials that would show the same. */
 import type { TrialReview } from "../../../model/run/restored.ts";
-import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { isRaceForLimit, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 
 /** One cause leaves many different states. So many are confirmed for each kind of trial. */
@@ -85,7 +85,12 @@ export function isInJob({ steps }: TrialPlan): boolean {
 }
 
 /** Trials of one family tend to fail for one cause. */
-function familyOf({ kind, steps }: TrialPlan): string {
+function familyOf(plan: TrialPlan): string {
+  const { kind, steps } = plan;
   const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
-  return JSON.stringify([kind === "at-once" ? "interleaving" : kind, members]);
+  return JSON.stringify([
+    kind === "at-once" ? "interleaving" : kind,
+    members,
+    ...(isRaceForLimit(plan) ? ["limit"] : []),
+  ]);
 }

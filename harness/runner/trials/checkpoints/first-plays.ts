@@ -1,7 +1,7 @@
 /** The first clean plays of a request. They must equal its recording, and they show its pace and its points. */
 
 import { until } from "../../../environment/until.ts";
-import { differenceInWords, differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
+import { differenceInWords, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
 import { describe, excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { CleanPlays } from "./clean-plays.ts";
@@ -49,13 +49,13 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
     plays.learnVarying(first.play.end.beforeJobs, second.play.end.beforeJobs);
   // Two plays within one second can agree on a text with a time in it.
   for (const end of ends.filter((one) => isAlike(plays, changes, one)))
-    plays.learnVarying(changes, end, (one) => one.side === "other" && Boolean(one.found?.startsWith("[")));
-  const isPart = ends.some((end) => end.length > 0 && [changes, first.atOnce].some((one) => target.isEqual(one, end)));
+    plays.learnVarying(changes, end, { only: isOfTime });
+  const isPart = ends.some((end) => end.length > 0 && [changes, first.atOnce].some((one) => plays.isEqual(one, end)));
   for (const other of [second.play.end.changes, ...(isPart ? [] : [whole])])
-    target.noise.leaveOut(differencesBetween(changes, other, target.varying), changes, target.isLastResort);
-  const isWhole = target.isEqual(changes, whole);
+    target.noise.leaveOut(plays.differences(changes, other), changes, target.isLastResort);
+  const isWhole = plays.isEqual(changes, whole);
   if (!isWhole && !isPart) return differs(plays, "the recording", changes, whole);
-  if (!target.isEqual(second.play.end.changes, changes))
+  if (!plays.isEqual(second.play.end.changes, changes))
     return differs(plays, "another one", second.play.end.changes, changes);
   target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
   const pauseMs = Math.max(first.pauseMs, second.pauseMs);
@@ -94,7 +94,7 @@ async function playUntil(
     const isSettled = target.isSettled(QUIET_MS);
     const found = await play.look();
     // No proxy hears a write to a file.
-    if (!target.isEqual(found, seen) && gate.heard.length === heardCount && gate.job.worker === undefined)
+    if (!plays.isEqual(found, seen) && gate.heard.length === heardCount && gate.job.worker === undefined)
       unheardMs = gate.silentMs;
     [seen, heardCount] = [found, gate.heard.length];
     return isSettled && isAlike(plays, found, due);
@@ -110,12 +110,18 @@ async function playUntil(
 }
 
 /** Before the varying values are known: the same rows and cells are written, with the same words. */
-function isAlike({ target }: CleanPlays, one: Changes, other: Changes): boolean {
-  return differencesBetween(one, other, target.varying).every((difference) => {
+function isAlike(plays: CleanPlays, one: Changes, other: Changes): boolean {
+  return plays.differences(one, other).every((difference) => {
     if (difference.side !== "other") return false;
     const values = [difference.found, difference.due];
     return values.every((value) => /\d/.test(value ?? "") && value !== difference.change.was?.[difference.column]);
   });
+}
+
+function isOfTime(difference: StateDifference): boolean {
+  return (
+    difference.side === "other" && (difference.laterBy !== undefined || difference.found?.startsWith("[") === true)
+  );
 }
 
 function refused({ outcomes: [outcome] }: Play, recorded: Outcome): FirstPlays {
@@ -126,7 +132,7 @@ function refused({ outcomes: [outcome] }: Play, recorded: Outcome): FirstPlays {
   };
 }
 
-function differs({ target }: CleanPlays, what: string, found: Changes, due: Changes): FirstPlays {
-  const words = differencesBetween(found, due, target.varying).slice(0, NAMED_MAX).map(differenceInWords);
+function differs(plays: CleanPlays, what: string, found: Changes, due: Changes): FirstPlays {
+  const words = plays.differences(found, due).slice(0, NAMED_MAX).map(differenceInWords);
   return { result: "differs", reason: `a clean play differs from ${what}: ${words.join(", and ")}` };
 }

@@ -1,6 +1,6 @@
 /** Finds a later request of the journey that repairs what a trial has left, as a run of a sweeper does. */
 import type { TrialReview } from "../../../model/run/restored.ts";
-import { differencesBetween, siteOfDifference } from "../../../model/run/state-changes.ts";
+import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import type { CleanPlays } from "./clean-plays.ts";
@@ -18,7 +18,7 @@ interface Wrong {
 export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[], { play, ended, review }: Wrong) {
   const { target, main, quietMs } = plays;
   const sequence = review.nearest.length === 0 ? [main.name] : review.nearest;
-  const before = differencesBetween(play.end.changes, (await plays.of(sequence)).trial.end.changes, target.varying);
+  const before = plays.differences(play.end.changes, (await plays.of(sequence)).trial.end.changes, sequence);
   const sites = before.map(siteOfDifference);
   const named = sites.filter((site) => review.sites.some((one) => site.startsWith(one.replace(/^\S+ /, ""))));
   const wrong = named.length > 0 ? named : sites;
@@ -34,7 +34,7 @@ export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[]
     const changes = await rest.look();
     if (rest.open.length > 0) continue;
     const due = (await plays.of([...sequence, healer.name], {}, { isPatient: true })).trial.end.changes;
-    const left = differencesBetween(changes, due, target.varying);
+    const left = plays.differences(changes, due, [...sequence, healer.name]);
     if (!left.some((one) => one.column === undefined || wrong.includes(siteOfDifference(one)))) return healer.name;
   }
   return undefined;

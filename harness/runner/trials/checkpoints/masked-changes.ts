@@ -1,16 +1,16 @@
 /** The changes between two checkpoints in a form that is equal for equal plays, and that holds no secret. */
-import { parseJson } from "../../../core/json.ts";
-import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
 import { hashed } from "../../../model/target/personal-data.ts";
-import { isCardField, isSecretField } from "../../../model/target/secret-names.ts";
+import { isSecretOrCardField, isTokenField } from "../../../model/target/secret-names.ts";
 import { redacted } from "../../../model/target/secrets.ts";
+import { isShortSecret } from "../../../model/target/short-secrets.ts";
 import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoint.ts";
+import type { Deadlines } from "./deadlines.ts";
+import { cellsOf, RANDOM_ID } from "./row-cells.ts";
 import { epochMsOf, TIME } from "./stored-times.ts";
 
-export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[\da-f]{20,}/gi;
 /** A word, a recent date, or a mask helps a reader. Any other text may be personal. */
 const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
 const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
@@ -24,26 +24,46 @@ export interface Masks {
   /** When the recording began. */
   readonly beganMs: number;
   readonly secrets: readonly string[];
+  /** Without it, times are compared only in days. */
+  readonly deadlines?: Deadlines;
 }
 
-export function maskedChanges(from: Checkpoint, to: Checkpoint, { beganMs, secrets }: Masks): readonly StateChange[] {
+export function maskedChanges(
+  from: Checkpoint,
+  to: Checkpoint,
+  { beganMs, secrets, deadlines }: Masks,
+): readonly StateChange[] {
   const mask = (column: string, value: string): string => {
     const text = value
       .replace(RANDOM_ID, (id) => (holds(from, id) ? id : "<new id>"))
       .replace(TIME, (time) => dayOf(time, beganMs));
-    const isSecret = isSecretField(column) || isCardField(column) || redacted(text, secrets) !== text;
+    const isToken = isTokenField(column) && /^[a-z_.-]+$/i.test(text);
+    const isSecret =
+      isSecretOrCardField(column) || isToken || isShortSecret(column, text) || redacted(text, secrets) !== text;
     return !isSecret && (READABLE.test(text) || STATE.test(`${column}=${text}`) || isNumeric(text))
       ? text
       : hashed(text);
   };
   return changedRows(from, to).flatMap((row) => {
-    const change = changeOf(row, mask);
+    // A number of ten digits may only look like a time.
+    const ahead = Object.entries(deadlines?.in(row, from, to) ?? {}).filter(
+      ([, one]) => one.ahead < DAYS_MAX * (DAY_MS / 1000),
+    );
+    const times = Object.fromEntries(ahead.filter(([column]) => !isSecretOrCardField(column)));
+    const change = changeOf(row, mask, Object.keys(times));
     const expires = isInRedis({ table: row.place }) && Boolean((row.after ?? row.before)?.["expires"]);
-    return change === null ? [] : { ...change, ...(expires && { expires }) };
+    return change === null
+      ? []
+      : { ...change, ...(expires && { expires }), ...(Object.keys(times).length > 0 && { times }) };
   });
 }
 
-function changeOf(row: ChangedRow, mask: (column: string, value: string) => string): StateChange | null {
+/** `moved`: the columns that have changed, even if their days are the same. */
+function changeOf(
+  row: ChangedRow,
+  mask: (column: string, value: string) => string,
+  moved: readonly string[],
+): StateChange | null {
   const { place, table, id } = row;
   const masked = (cells: Row, columns: readonly string[]): Row =>
     Object.fromEntries(columns.map((column) => [column, cells[column] == null ? null : mask(column, cells[column])]));
@@ -58,25 +78,11 @@ function changeOf(row: ChangedRow, mask: (column: string, value: string) => stri
   }
   const before = cellsOf(row.before);
   const columns = Object.keys({ ...before, ...after }).filter(
-    (one) => before[one] !== after[one] && masked(before, [one])[one] !== masked(after, [one])[one],
+    (one) =>
+      moved.includes(one) || (before[one] !== after[one] && masked(before, [one])[one] !== masked(after, [one])[one]),
   );
   if (columns.length === 0) return null;
   return { place, kind: "update", row: mask("", id), cells: masked(after, columns), was: masked(before, columns) };
-}
-
-/** Each value of a JSON document is a cell, also if the document is a text in another one. */
-function cellsOf(row: Row): Row {
-  const cells = Object.entries(row).flatMap(([column, value]) => {
-    if (value === null || !/^[[{]/.test(value) || parseJson(value) === undefined) return [[column, value]];
-    const fields = bodyFields(value, "");
-    if (fields.has("")) return [[column, value]];
-    const inner = [...fields.keys()].map((pointer) => [
-      column + pointer.replace(RANDOM_ID, "*"),
-      fieldText(fields, pointer),
-    ]);
-    return Object.entries(cellsOf(Object.fromEntries(inner)));
-  });
-  return Object.fromEntries(cells);
 }
 
 /** A time keeps its distance in days, so that a period which was extended twice still shows. */

@@ -1,19 +1,35 @@
 /** The places that equal plays write differently. They are left out and named, so that the rest of a route can be tested. */
-import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
+
+type Growing = Record<string, Varying[string]>;
 
 export class Noise {
   /** No clean play of a request writes them, so a timer does. */
   readonly ofTimers = new Set<string>();
   /** An effect may hide there, so they prevent a pass. */
   readonly unsteady = new Set<string>();
-  /** It grows with the clean plays. */
-  readonly varying: Record<string, "value" | "write"> = {};
+  /** What no trial compares. It grows with the clean plays. */
+  readonly varying: Growing = {};
+  /** By route, or by two routes: the columns on which their clean plays disagree. */
+  readonly #ofRoutes = new Map<string, Growing>();
   readonly #ofRequests = new Set<string>();
   readonly #ignored: readonly string[];
 
   constructor(ignored: readonly string[]) {
     this.#ignored = ignored;
+  }
+
+  /** With `other`: what varies only when a request of that route takes part too. */
+  ofRoute(route: string, other?: string): Growing {
+    const id = JSON.stringify([route, other]);
+    const own = this.#ofRoutes.get(id) ?? {};
+    this.#ofRoutes.set(id, own);
+    return own;
+  }
+
+  variesInAnyRoute(site: string): boolean {
+    return [...this.#ofRoutes.values()].some((one) => site in one);
   }
 
   /** Call it with the changes of a play that has equalled its recording. */

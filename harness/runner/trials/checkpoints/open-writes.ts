@@ -33,6 +33,7 @@ export class OpenWrites {
       at: { kind, place, ...(isSplitCommit && { isImplicit: true }) },
       tables,
       isDurable,
+      isLocking: statement.locks && session.isInTransaction,
       commits: isDurable ? changed.tables : undefined,
     };
   }

@@ -1,6 +1,6 @@
 /** The trials in which a request meets only itself, its jobs, and faults. */
 
-import { differencesBetween, isNumeric } from "../../../model/run/state-changes.ts";
+import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf, isPattern } from "../../../model/run/writes.ts";
 import type { RepeatEffect } from "../../../model/target/journeys.ts";
@@ -18,7 +18,6 @@ import {
 } from "../../../plan/trials/route-trials.ts";
 import type { CleanPlay, Start } from "./clean-plays.ts";
 import { isInJob } from "./findings.ts";
-import { isWrong } from "./play-end.ts";
 import type { RestoredRun } from "./restored-run.ts";
 
 /** For a quick run of a route that needs a restart before each play. */
@@ -38,7 +37,7 @@ export async function learnRepeat(run: RestoredRun): Promise<void> {
   const effect = effectOf(run, twice);
   run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
   const callsOf = ({ points }: CleanPlay): number => points.filter(({ at }) => at.kind === "call").length;
-  const again = differencesBetween(twice.trial.end.changes, once.trial.end.changes, plays.target.varying);
+  const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
   const isReplayed = callsOf(twice) > callsOf(once) && !again.some(({ change }) => change.kind === "call");
   const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
   // Whatever was meant, an amount that is booked twice while the provider acts once is wrong.
@@ -137,14 +136,12 @@ async function tryUnheardWrites(run: RestoredRun, { member, points }: Handler, {
 
 function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {
   if (trial.end.responses[1]?.reading !== "success") return "refused";
-  const asOne = { ...trial, kind: "repeat", end: { ...trial.end, expects: [[run.name]] } } as const;
-  const review = run.plays.tools.stage.reviewTrial?.(run.record(), asOne);
   const [first, second] = play.outcomes;
   const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
   // A login writes only records, and writes all of them again.
   const once = run.plays.trials[0]?.end.changes ?? [];
   const isDoubled = !run.plays.main.onceBy && trial.end.changes.length >= 2 * once.length;
-  if ((review && isWrong(review)) || isDoubled) return "runs-again";
+  if (isDoubled || run.judge.runsAgain(run.record(), trial)) return "runs-again";
   return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
 }
 

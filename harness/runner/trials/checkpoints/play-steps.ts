@@ -36,11 +36,18 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
 
 async function overtake(
   play: Play,
-  { members: [held = "", other], at, isAfter }: StepOf<"overtake">,
+  { members: [held = "", other], at, isAfter, pauseMs }: StepOf<"overtake">,
 ): Promise<boolean> {
   const rival = new Rival(play, other);
-  // Between a reply and the next statement only the memory of that process can change.
-  const spring = (process: Process) => rival.run(isAfter ? Number(process) || 0 : 1).then(() => "go" as const);
+  const spring = async (process: Process): Promise<"go"> => {
+    if (pauseMs !== undefined) {
+      await play.ageTo(pauseMs, false);
+      play.end.hasExpired = true;
+    }
+    // Between a reply and the next statement only the memory of that process can change.
+    await rival.run(isAfter ? Number(process) || 0 : 1);
+    return "go";
+  };
   const trap = new SetTrap(play, { at, isAfter: isAfter ?? false, spring });
   try {
     await play.send([held], 0);

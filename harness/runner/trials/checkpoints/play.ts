@@ -51,6 +51,8 @@ export class Play {
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** The second request had to wait for the held one. */
   wasBlocked = false;
+  /** A client had its success before the stored times became older, so its key may have expired. */
+  hasAgedSuccess = false;
   /** The last client has waited until it gave up. */
   isHanging = false;
   /** Only if the request did nothing more after its fault: how many effects it had made. A kill there leaves the same. */
@@ -108,6 +110,20 @@ export class Play {
     this.outcomes.push(...outcomes);
     this.end.responses = [...this.end.responses, ...read];
     return read;
+  }
+
+  /** Sends the member once more. Its response is none of the trial's `responses`. */
+  async repeat(member: string): Promise<ReadResponse | undefined> {
+    const [{ responses }, { isHanging }] = [this.end, this];
+    const [response] = await this.send([member], this.outcomes.length);
+    [this.end.responses, this.isHanging] = [responses, isHanging];
+    return response;
+  }
+
+  /** Makes the times that it has stored so much older in all. `wakesQueues`: workers restart, to notice that. */
+  async ageTo(ms: number, wakesQueues = true): Promise<void> {
+    await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues);
+    this.end.agedMs = ms;
   }
 
   /** Reads the stores. */

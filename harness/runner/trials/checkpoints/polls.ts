@@ -54,6 +54,10 @@ export class Polls {
     return this.#polls.has(name);
   }
 
+  reads(table: string): boolean {
+    return [...this.#polls.values()].some(({ tables }) => tables.includes(table));
+  }
+
   isIdle(name: string, result: string): boolean {
     return this.#polls.get(name)?.idleResults.has(result) ?? false;
   }

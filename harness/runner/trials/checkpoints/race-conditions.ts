@@ -17,6 +17,7 @@ export async function conditionsOf(
   fails: Fails,
 ): Promise<Pick<TrialEnd, "withoutHolding" | "needsTwoReplicas">> {
   const [step] = plan.steps;
+  if (step?.do === "overtake" && step.pauseMs !== undefined) return {};
   const isHeld = step?.do === "overtake" && step.members.length > 1 && !plan.expects && !isInJob(plan);
   const spansReplicas =
     plays.replicas > 1 && (isHeld ? !step.isAfter : plan.kind === "repeat" && plan.steps.length > 1);

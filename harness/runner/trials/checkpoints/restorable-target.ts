@@ -7,7 +7,8 @@ import { differencesBetween, type StateChange, siteOfDifference } from "../../..
 import type { StoreState } from "../../../model/run/store-state.ts";
 import type { Stage } from "../../stage.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
-import type { Checkpoint } from "./checkpoint.ts";
+import { type Checkpoint, changedRows } from "./checkpoint.ts";
+import { Deadlines } from "./deadlines.ts";
 import { Gate } from "./gate.ts";
 import { maskedChanges } from "./masked-changes.ts";
 import { Noise } from "./noise.ts";
@@ -52,6 +53,7 @@ export class RestorableTarget implements AsyncDisposable {
   /** The times that requests name. They stay as they are. */
   readonly namedTimes = new Set<number>();
   readonly first: Checkpoint;
+  readonly #deadlines: Deadlines;
   readonly #stage: Stage;
   readonly #opened: Awaited<ReturnType<typeof openStores>>;
   readonly #locks: LockWaits;
@@ -74,6 +76,7 @@ export class RestorableTarget implements AsyncDisposable {
     this.noise = new Noise(rulesOf(stage.target.file).ignore);
     this.#locks = locks;
     this.first = first;
+    this.#deadlines = new Deadlines(first.atMs);
     this.gate = new Gate(stage.running, this.polls);
     // A race may end a process too, and its client then has no response.
     this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
@@ -117,9 +120,14 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
-    return maskedChanges(from, to, { beganMs: this.first.atMs, secrets: this.#stage.secrets });
+    return maskedChanges(from, to, {
+      beganMs: this.first.atMs,
+      secrets: this.#stage.secrets,
+      deadlines: this.#deadlines,
+    });
   }
 
+  /** Only what no route compares is left out. */
   isEqual(one: readonly StateChange[], other: readonly StateChange[]): boolean {
     return differencesBetween(one, other, this.varying).length === 0;
   }
@@ -131,6 +139,7 @@ export class RestorableTarget implements AsyncDisposable {
       const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
       const states = this.#shifted(checkpoint, this.first, seconds);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      this.#deadlines.forgetAges();
       this.polls.forgetWrites();
       this.gate.reset();
       return this.checkpoint();
@@ -144,13 +153,18 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   /** Makes the times older that were stored since a checkpoint. */
-  async age(since: Checkpoint, ms: number): Promise<void> {
-    const write = async () => this.#write(this.#shifted(await this.checkpoint(), since, -Math.ceil(ms / 1000)));
+  async age(since: Checkpoint, ms: number, wakesQueues = true): Promise<void> {
+    const write = async (): Promise<void> => {
+      const now = await this.checkpoint();
+      const states = this.#shifted(now, since, -Math.ceil(ms / 1000));
+      await this.#write(states);
+      this.#deadlines.noteAges(changedRows(now, { ...now, states }));
+    };
     // A row that the service keeps locked cannot age, and its lock does not either.
     await this.gate.paused(QUIET_MS, write).catch(() => undefined);
     this.polls.wrote([ANY_TABLE]);
     this.polls.disturb();
-    if (this.gate.hasQueue && (await this.jobs.areOpen())) await this.#wakeQueues();
+    if (wakesQueues && this.gate.hasQueue && (await this.jobs.areOpen())) await this.#wakeQueues();
   }
 
   /** Waits for a silence, and for the polls of at most this period. */

@@ -1,12 +1,14 @@
 /** Runs the trials of one group on its checkpoints, and confirms each that looks wrong by a second play. */
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import type { RestoredRoute, TrialReview } from "../../../model/run/restored.ts";
+import type { RouteJudge } from "../../../model/run/route-judge.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { shortName } from "../../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
 import type { CleanPlays } from "./clean-plays.ts";
+import { sendRepeat } from "./final-repeat.ts";
 import type { Findings } from "./findings.ts";
 import { healerOf } from "./healing.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
@@ -20,7 +22,7 @@ import type { RestoreOptions } from "./restorable-target.ts";
 const SECOND_PLAYS = { burst: 8, other: 2 };
 const TIMER_TIMES = 4;
 
-type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
+type Facts = Omit<RestoredRoute, "onceBy" | "varying" | "varyingWith">;
 
 export interface Played {
   readonly play: Play;
@@ -69,7 +71,9 @@ export class RestoredRun {
         onceBy: Object.fromEntries(onceBy),
         requests: { ...this.facts.requests, ...Object.fromEntries(members) },
         missedTrials: [...this.missedTrials].map((one) => redacted(one, tools.stage.secrets)),
-        varying: target.varying,
+        varying: this.plays.varying,
+        varyingWith: this.plays.varyingWith,
+        ...(this.facts.evidence && { evidence: { ...this.facts.evidence, polled: this.#polled } }),
       },
       measures: {},
       trials: [...this.plays.trials, ...this.trials],
@@ -95,15 +99,21 @@ export class RestoredRun {
     for (const text of earlier.omitted) this.omitted.add(text);
   }
 
-  /** Even a success without any of its writes would be no failure, as for a page that fills a cache. */
-  get writesOnlyRecords(): boolean {
-    return this.#isRightWithout(() => true);
+  get judge(): RouteJudge {
+    const { routeJudge } = this.plays.tools.stage;
+    if (routeJudge === undefined) throw new Error("a trial on a checkpoint needs the judge");
+    return routeJudge;
   }
 
-  /** The places that the request writes, and whose loss would be no failure. */
+  /** As a page does that fills a cache. */
+  get writesOnlyRecords(): boolean {
+    const { records } = this;
+    return this.plays.trials[0]?.end.changes.every(({ place }) => records.includes(place)) ?? false;
+  }
+
+  /** The places that the request writes, and that are logs, caches, or records of keys. */
   get records(): readonly string[] {
-    const places = new Set(this.plays.trials[0]?.end.changes.map(({ place }) => place));
-    return [...places].filter((place) => this.#isRightWithout((one) => one === place));
+    return this.judge.recordsOf(this.record());
   }
 
   hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
@@ -223,13 +233,12 @@ export class RestoredRun {
     const play = await this.plays.begin(plan, options);
     if (isSecond) play.end.isSecondPlay = true;
     if (!(await takeSteps(play, 0))) return null;
-    const { onceBy } = this.plays.requestOf(this.name);
     const isRepeated = this.facts.isScheduled && this.facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd(play, {
       review: () => this.#review(play),
       isKnown: (one) => this.findings.has(plan, one),
-      // An odd record of the key matters if one more duplicate then does harm.
-      comesAgain: (level) => ((level === "note" ? onceBy : level !== "right" && isRepeated) ? this.name : undefined),
+      scheduled: isRepeated ? this.name : undefined,
+      repeat: () => sendRepeat(play, this.plays),
     });
     if (!play.hasMetRateLimit || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS)
       return { play, review };
@@ -247,7 +256,7 @@ export class RestoredRun {
     const { nearest } = this.#review(play);
     if (isOpen()) {
       const [one, twin] = [await plays.of(nearest, plan), await plays.of(nearest, plan, { skipsIds: true })];
-      plays.learnVarying(one.trial.end.changes, twin.trial.end.changes);
+      plays.learnVarying(one.trial.end.changes, twin.trial.end.changes, { members: nearest });
     }
     const hasJobs = plays.target.polls.size > 0;
     for (const sequence of sequences)
@@ -257,19 +266,13 @@ export class RestoredRun {
     return this.#review(play);
   }
 
-  #isRightWithout(isLeftOut: (place: string) => boolean): boolean {
-    const [clean] = this.plays.trials;
-    if (clean === undefined) return false;
-    const changes = clean.end.changes.filter(({ place }) => !isLeftOut(place));
-    const trial = { ...clean, kind: "repeat", end: { ...clean.end, changes, isSecondPlay: true } } as const;
-    const review = this.plays.tools.stage.reviewTrial?.(this.record(), trial);
-    return review !== undefined && !isWrong(review);
+  #review(play: Play): TrialReview {
+    return this.judge.review(this.record(), play.record());
   }
 
-  #review(play: Play): TrialReview {
-    const { reviewTrial } = this.plays.tools.stage;
-    if (reviewTrial === undefined) throw new Error("a trial on a checkpoint needs the review of the judge");
-    return reviewTrial(this.record(), play.record());
+  get #polled(): readonly string[] {
+    const places = new Set(this.plays.trials.flatMap(({ end }) => end.changes.map(({ place }) => place)));
+    return [...places].filter((place) => this.plays.target.polls.reads(baseNameOf(place)));
   }
 }
 

@@ -4,7 +4,7 @@ import type { Row, StoreState, TableState } from "../../../model/run/store-state
 /** ISO 8601 or SQL, or a count of seconds or their parts since 1970. */
 export const TIME =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?<![\dA-Za-z.])[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?![\dA-Za-z])/g;
-const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
+export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
 const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
 const SECONDS_DIGITS = 10;

@@ -65,11 +65,11 @@ export async function withJourneyLines(
 }
 
 function ofFailures(group: RestoredGroup, plays: CleanPlays, traces: Map<ConfirmedTrial, Trace>): readonly Replay[] {
-  const { state, reviewTrial } = plays.tools.stage;
+  const { state, routeJudge } = plays.tools.stage;
   const all = group.trials.flatMap((trial: ConfirmedTrial): Replay | [] => {
     const [{ trace }, plan] = [trial, state.trialPlans.get(trial.reference)];
     // A trial on an earlier recording has no checkpoint any more.
-    if (!trace || !plan || !plays.checkpoints.has(trial.story) || reviewTrial?.(group, trial).level !== "failure")
+    if (!trace || !plan || !plays.checkpoints.has(trial.story) || routeJudge?.review(group, trial).level !== "failure")
       return [];
     return {
       plays,
@@ -83,7 +83,7 @@ function ofFailures(group: RestoredGroup, plays: CleanPlays, traces: Map<Confirm
 }
 
 function ofQuestion(group: RestoredGroup, plays: CleanPlays, sources: Map<RestoredGroup, Source>): readonly Replay[] {
-  const { place, kind } = plays.tools.stage.questionedChange?.(group) ?? {};
+  const { place, kind } = plays.tools.stage.routeJudge?.questionedChange(group) ?? {};
   if (place === undefined) return [];
   const isThere = (one: Sent): boolean =>
     kind === "call" ? isSentAs(one, routeAt(place).route) : one.writes.includes(baseNameOf(place));

@@ -16,8 +16,8 @@ import { type JourneyRoute, laterThan } from "./journey-route.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { PHASES } from "./phases.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "./record-test.ts";
-import { requestRecordsIn } from "./request-records.ts";
-import { factsOf } from "./route-facts.ts";
+import { unreadBodies } from "./request-content.ts";
+import { factsOf, type JourneyRoles, rolesIn } from "./route-facts.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 
 /** Limit for the recordings of one run. Each further one must have helped a route. */
@@ -39,7 +39,8 @@ export class JourneyRun {
   /** The routes of the first recording are known. */
   #isSurveyed = false;
   #start: Checkpoint | undefined;
-  #requestRecords: readonly string[] | undefined;
+  /** From the first recording. */
+  #roles: JourneyRoles | undefined;
   #pauses: Pauses = "short";
 
   constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda = new Agenda()) {
@@ -103,7 +104,7 @@ export class JourneyRun {
     await until(() => first.#isSurveyed || signal.aborted, Infinity);
     // Only now, so that a slow start of this environment cannot hide a place from the first one.
     this.target.noise = first.target.noise;
-    this.#requestRecords = first.#requestRecords;
+    this.#roles = first.#roles;
     const routes = await this.#routesAmong(all, ({ name, shape }) => {
       const { request, run } = first.routes.get(name) ?? {};
       return (
@@ -147,7 +148,7 @@ export class JourneyRun {
   async #routesAmong(all: readonly JourneyRequest[], isWanted: Choice): Promise<readonly JourneyRoute[]> {
     const routes: JourneyRoute[] = [];
     const writers = await findWriters(this.tools, this.target, all, isWanted);
-    this.#requestRecords ??= await requestRecordsIn(this.tools, this.target, all);
+    this.#roles ??= await rolesIn(this.tools, this.target, all);
     for (const writer of writers) routes.push(await this.#routeOf(writer, all));
     return routes;
   }
@@ -167,12 +168,13 @@ export class JourneyRun {
 
   #noteGaps({ hasUpgrades }: RecordedTest, all: readonly JourneyRequest[]): void {
     if (hasUpgrades) this.omitted.add(`the messages of ${this.name} over WebSockets were not tested`);
+    for (const sentence of unreadBodies(all)) this.omitted.add(sentence);
     const { snapshot, saved } = this.file;
     if (snapshot && !saved && !this.tools.stage.target.updatesSnapshots)
       this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
     const known = [...new Set(all.map(({ route }) => route))];
     for (const [route, answer] of Object.entries(this.file.routes ?? {})) {
-      if (known.map(plainRoute).includes(plainRoute(route))) continue;
+      if ([...known, ...all.map((one) => one.formerRoute)].map(plainRoute).includes(plainRoute(route))) continue;
       const text = `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`;
       (answer === "once" ? this.obstacles : this.omitted).add(text);
     }
@@ -180,7 +182,7 @@ export class JourneyRun {
 
   async #routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
     const { request, plays, problem } = writer;
-    const facts = { ...factsOf(writer, all), journey: this.name, ofEachRequest: this.#requestRecords ?? [] };
+    const facts = await factsOf(writer, all, this.name, this.#roles);
     const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
     const route = { request, run, all };
     run.later = laterThan(route)

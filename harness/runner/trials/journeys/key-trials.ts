@@ -46,12 +46,9 @@ export const tryOtherUses: Phase = async (route) => {
 
 /** Compared with the recorded request. */
 async function effectAlone({ run }: JourneyRoute, member: string): Promise<"refused" | "same" | "other"> {
-  const { plays, name } = run;
-  const play = await plays.send(sequenceTrial("clean", [member], { expects: [[name]] }), (one) =>
-    one.send([member], 0),
-  );
+  const { plays } = run;
+  const play = await plays.send(sequenceTrial("clean", [member]), (one) => one.send([member], 0));
   await plays.lookBeforeJobs(play);
   if (play.open.length > 0) return "refused";
-  const { level } = plays.tools.stage.reviewTrial?.(run.record(), play.record()) ?? {};
-  return level === "failure" && play.end.changes.length > 0 ? "other" : "same";
+  return play.end.changes.length > 0 && run.judge.hasOtherEffect(run.record(), play.record()) ? "other" : "same";
 }

@@ -12,9 +12,8 @@ import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "./
 /** A limit that lies further away needs a larger amount. */
 const REPEATS_MAX = { quick: 12, whole: 50 };
 
-export const tryLastAllowed: Phase = async (route, extent) => {
-  if (!route.run.hasFailed("interleaving")) await raceForLast(route, route.request, {}, extent);
-};
+/** Another race may have failed for a small cause, while this one passes a limit. */
+export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, route.request, {}, extent);
 
 /** The first request makes a row, such as the invoice of the month. Only later ones can lose an update of it. */
 export const tryLaterRace: Phase = async (route, extent) => {

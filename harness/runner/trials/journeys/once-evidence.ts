@@ -5,7 +5,7 @@
 import type { OnceBy } from "../../../model/run/restored.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { holds } from "../checkpoints/checkpoint.ts";
-import { RANDOM_ID } from "../checkpoints/masked-changes.ts";
+import { RANDOM_ID } from "../checkpoints/row-cells.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 

@@ -9,6 +9,7 @@ import {
 } from "../checkpoints/own-trials.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherUses } from "./key-trials.ts";
+import { tryExpiredLeases } from "./lease-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
 
@@ -35,5 +36,6 @@ export const PHASES: readonly ListedPhase[] = [
   { title: "races with other requests", play: tryPairs },
   { title: "races after a first request", play: tryLaterRace },
   { title: "races on two objects", play: tryOtherObjects },
+  { title: "expired leases", play: tryExpiredLeases },
   { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true },
 ];

@@ -23,7 +23,6 @@ export async function requestRecordsIn(
 ): Promise<readonly string[]> {
   const writing = all.filter(({ changes, answer }) => changes.length > 0 && answer !== "untested");
   const writers = firstOfEach(writing, ({ route }) => route);
-  if (writers.length < WRITERS.least) return [];
   const ofRefusals = async (requests: readonly JourneyRequest[], state: "before" | "settled") => {
     const sites: string[] = [];
     for (const request of requests.slice(-PROBES_MAX)) {
@@ -50,7 +49,7 @@ export async function requestRecordsIn(
   const ofRepeats = atLeast(2, await ofRefusals(suspects, "settled"));
   return [
     ...new Set([
-      ...atLeast(2, written).filter((site) => ofNoRoute.includes(site)),
+      ...atLeast(Math.min(2, writers.length), written).filter((site) => ofNoRoute.includes(site)),
       ...common.filter((site) => ofRepeats.includes(site)),
     ]),
   ];

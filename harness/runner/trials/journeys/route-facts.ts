@@ -1,12 +1,39 @@
 /** What the judge must know about a recorded request, beside its trials. */
+import type { RestoredRoute } from "../../../model/run/restored.ts";
 import { baseNameOf, isPattern } from "../../../model/run/writes.ts";
+import { type JourneyFile, snapshotNameOf } from "../../../model/target/journeys.ts";
+import { CSRF_NAME } from "../../../model/target/secret-names.ts";
 import { tablesIn } from "../checkpoints/checkpoint.ts";
+import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
+import type { TrialTools } from "../related/trial.ts";
+import { cachesIn } from "./cache-experiment.ts";
+import { fieldsOf } from "./exact-request.ts";
 import type { Writer } from "./find-writers.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
+import { requestRecordsIn } from "./request-records.ts";
+import { storedEvidence } from "./stored-evidence.ts";
 
-export function factsOf({ request, plays, problem }: Writer, all: readonly JourneyRequest[]) {
+const FORM_TOKEN = /(token|nonce|form_?key)\]?$/i;
+
+/** What holds for all routes of a journey. */
+export type JourneyRoles = Required<Pick<RestoredRoute, "evidence" | "ofEachRequest">>;
+
+export async function rolesIn(
+  tools: TrialTools,
+  target: RestorableTarget,
+  all: readonly JourneyRequest[],
+): Promise<JourneyRoles> {
+  const stored = storedEvidence(all);
+  const ofEachRequest = await requestRecordsIn(tools, target, all);
+  const caches = await cachesIn(tools, target, all, stored.holdsKey);
+  return { ofEachRequest, evidence: { ...stored, caches, polled: [], transient: [] } };
+}
+
+export async function factsOf(writer: Writer, all: readonly JourneyRequest[], journey: string, roles?: JourneyRoles) {
+  const { request, plays, problem } = writer;
   const { route: name, answer, isScheduled, changes } = request;
-  const { dependencies = {} } = plays.tools.stage.target.file;
+  const { dependencies = {}, journeys = {}, tables } = plays.tools.stage.target.file;
+  const file: JourneyFile | undefined = journeys[journey];
   const { readTables } = plays.target.gate;
   const faultMay = [...tablesIn(all.at(-1)?.after ?? request.after)].flatMap(([place, { dependency = "" }]) => {
     const { atMostOnce, preset, ignoresKeys } = dependencies[dependency] ?? {};
@@ -16,7 +43,12 @@ export function factsOf({ request, plays, problem }: Writer, all: readonly Journ
   });
   const isUnread = (place: string) => readTables.size > 0 && !isPattern(place) && !readTables.has(baseNameOf(place));
   return {
+    journey,
     route: name,
+    ...(roles && { ...roles, evidence: { ...roles.evidence, transient: await transientOf(writer) } }),
+    ...(file?.saved && { snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) } }),
+    ...(tables?.undecided === "warn" && { acceptsQuestions: true as const }),
+    ...(hasFormToken(request) && { hasFormToken: true as const }),
     ...(answer && { answer }),
     ...(isScheduled && { isScheduled }),
     ...(isPage(request) && { isPage: true as const }),
@@ -28,4 +60,21 @@ export function factsOf({ request, plays, problem }: Writer, all: readonly Journ
 
 function isPage({ request, response }: JourneyRequest): boolean {
   return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
+}
+
+function hasFormToken({ request }: JourneyRequest): boolean {
+  const isForm = /urlencoded|multipart/.test(request.headers["content-type"] ?? "");
+  return (
+    isForm &&
+    [...fieldsOf(request).keys()].some((pointer) => FORM_TOKEN.test(pointer) || CSRF_NAME.test(pointer.slice(1)))
+  );
+}
+
+async function transientOf({ request, plays, problem }: Writer): Promise<readonly string[]> {
+  if (problem !== undefined) return [];
+  const { points, trial } = await plays.of([request.name]);
+  const written = points.flatMap(({ commits = [] }) => commits);
+  return [...tablesIn(request.settled).keys()].filter(
+    (place) => written.includes(baseNameOf(place)) && trial.end.changes.every((one) => one.place !== place),
+  );
 }

@@ -56,6 +56,7 @@ export function joinedRecords(own: RestoredGroup, other: RestoredGroup): Restore
       ...own.restored,
       onceBy: { ...other.restored.onceBy, ...own.restored.onceBy },
       requests: { ...other.restored.requests, ...own.restored.requests },
+      varyingWith: { ...other.restored.varyingWith, ...own.restored.varyingWith },
       missedTrials: [own, other].flatMap(({ restored }) => restored.missedTrials ?? []),
     },
     trials: [...own.trials, ...trialsApart(other)],

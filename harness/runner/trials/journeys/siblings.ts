@@ -3,8 +3,8 @@
  * as a name may be what makes a request the same, and a clean play shows whether the service takes another.
  */
 import { holds } from "../checkpoints/checkpoint.ts";
-import { RANDOM_ID } from "../checkpoints/masked-changes.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
+import { RANDOM_ID } from "../checkpoints/row-cells.ts";
 import { fieldsOf, withReplaced } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";

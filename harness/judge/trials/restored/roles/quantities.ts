@@ -1,0 +1,120 @@
+/**
+ * Which numbers are quantities. The schema and the way in which a value moves decide. Only a small number, a known id,
+ * or a status of HTTP stays unclear, as the 1 in `user_id` and in `seats` does.
+ */
+import type { RestoredGroup } from "../../../../model/run/related.ts";
+import { isNumeric, type StateChange, type StateDifference } from "../../../../model/run/state-changes.ts";
+import { writesOnce } from "../right-ends.ts";
+import { isBookkeeping, isNamedAsCode, isNamedAsQuantity } from "./names.ts";
+
+type Sense = "quantity" | "unclear" | "none";
+
+/** Codes, flags, and first ids are at most this large. */
+const SMALL_MAX = 9;
+/** A longer number is a generated id. */
+const DIGITS_MAX = 15;
+const HTTP_STATUS = /^(20[0-4]|30[1-478]|40[0-49]|422|429|50[0-4])$/;
+
+/** No name decides this. */
+export function hasClearQuantity(group: RestoredGroup, difference: StateDifference): boolean {
+  return numbersIn(group, difference).some(({ sense }) => sense === "quantity");
+}
+
+/** An unclear number counts too, unless it is named as an id or a code. An older history has no schema to clear it. */
+export function mayHaveQuantity(group: RestoredGroup, difference: StateDifference): boolean {
+  const isOlder = group.restored.evidence === undefined;
+  return numbersIn(group, difference).some(
+    ({ sense, column, isRequested }) => sense === "quantity" || isRequested || !(isOlder || isNamedAsCode(column)),
+  );
+}
+
+/** For what a repeat writes again. A number that only grows by one is a count of requests, unless its name says more. */
+export function movesAmount(group: RestoredGroup, difference: StateDifference): boolean {
+  if (difference.side === "other") {
+    const isOneMore = Number(difference.found) - Number(difference.due) === 1;
+    return (
+      hasClearQuantity(group, difference) &&
+      (!isOneMore || isNamedAsQuantity(`${difference.change.place}_${difference.column}`))
+    );
+  }
+  return (
+    difference.side === "extra" &&
+    difference.change.kind === "insert" &&
+    numbersIn(group, difference).some(
+      ({ sense, column }) => sense === "quantity" || !(isNamedAsCode(column) || isBookkeeping(column)),
+    )
+  );
+}
+
+/** The columns of a change that may hold a quantity, the clear ones first. */
+export function quantitiesIn(group: RestoredGroup, change: StateChange): readonly string[] {
+  const numbers = numbersOfRow(group, change);
+  return (["quantity", "unclear"] as const).flatMap((sense) =>
+    numbers.flatMap((one) => (one.sense === sense ? one.column : [])),
+  );
+}
+
+/** Its two values are numbers, and the schema does not call them ids. */
+export function isOtherNumber({ restored }: RestoredGroup, difference: StateDifference): boolean {
+  if (difference.side !== "other" || !isNumeric(difference.found) || !isNumeric(difference.due)) return false;
+  return restored.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
+}
+
+/** What one cell is, by itself. */
+function senseOfCell(group: RestoredGroup, change: StateChange, column: string, value: string | null): Sense {
+  const { evidence, varying } = group.restored;
+  const site = `${change.place}.${column}`;
+  const { type, isKnownId, fields = [] } = evidence?.numbers[site] ?? {};
+  if (value === null || !isNumeric(value) || Number(value) === 0 || type === "id") return "none";
+  if (column.includes("/") && isCopy(group, value)) return "none";
+  if (type === "decimal" || /[.-]/.test(value)) return "quantity";
+  if (site in varying || value.length > DIGITS_MAX) return "none";
+  if (fields.some((field) => !isNamedAsCode(field)) && value !== "1") return "quantity";
+  if (type === "label") return "none";
+  // An older history does not say which numbers are ids.
+  const mayBeId = evidence === undefined ? isNamedAsCode(column) : isKnownId || fields.length > 0;
+  return mayBeId || Number(value) <= SMALL_MAX || HTTP_STATUS.test(value) ? "unclear" : "quantity";
+}
+
+function numbersIn(group: RestoredGroup, difference: StateDifference) {
+  const { change, column = "" } = difference;
+  // A period that is extended counts as a number that moves.
+  const isMoved = isOtherNumber(group, difference) || change.times?.[column] !== undefined;
+  if (isMoved && change.kind === "update") return [{ sense: "quantity", column, isRequested: false } as const];
+  if (change.kind === "delete") return numbersOfTable(group, change.place);
+  if (difference.side !== "other") return numbersOfRow(group, change);
+  // Either side may have the number, and the other cells of a changed row are not at stake.
+  const cells = change.kind === "update" ? {} : change.cells;
+  return [difference.found, difference.due].flatMap((value) =>
+    numbersOfRow(group, { ...change, cells: { ...cells, [column]: value } }),
+  );
+}
+
+function numbersOfRow(group: RestoredGroup, change: StateChange) {
+  return Object.entries(change.cells).flatMap(([column, value]) => {
+    const sense = senseOfCell(group, change, column, value);
+    const { fields = [] } = group.restored.evidence?.numbers[`${change.place}.${column}`] ?? {};
+    return sense === "none" ? [] : { sense, column, isRequested: fields.some((field) => !isNamedAsCode(field)) };
+  });
+}
+
+/** A deleted row has no cells in the history, so the new rows of its table stand for it. */
+function numbersOfTable(group: RestoredGroup, place: string) {
+  return Object.entries(group.restored.evidence?.numbers ?? {}).flatMap(([site, { type, fields = [] }]) => {
+    const isQuantity = type === "decimal" || (type !== "id" && fields.some((field) => !isNamedAsCode(field)));
+    return isQuantity && site.startsWith(`${place}.`)
+      ? ({ sense: "quantity", column: site, isRequested: true } as const)
+      : [];
+  });
+}
+
+/** A stored request or response repeats numbers that the request also writes to a column. */
+function isCopy(group: RestoredGroup, value: string): boolean {
+  const size = Math.abs(Number(value));
+  return writesOnce(group).some(({ cells, was = {} }) =>
+    Object.entries(cells).some(([column, other]) => {
+      const sizes = [Number(other), Number(other) - Number(was[column]), Number(was[column])].map(Math.abs);
+      return !column.includes("/") && isNumeric(other) && sizes.includes(size);
+    }),
+  );
+}

@@ -1,0 +1,19 @@
+/** Which of the differences of a failure tells a reader most. */
+import type { StateDifference } from "../../../../model/run/state-changes.ts";
+import { isCountOfRequests, isOtherAmount, isState, mayBeLog } from "./names.ts";
+
+export const RANKS = 6;
+
+/** From 0, for a call, to below `RANKS`. */
+export function rankOf(difference: StateDifference): number {
+  const { change, side, column = "" } = difference;
+  const traits = [
+    change.kind === "call" && side !== "other",
+    isOtherAmount(difference) && !isCountOfRequests(difference),
+    isState(column),
+    side !== "other" && !mayBeLog(change.place),
+    !mayBeLog(change.place),
+    true,
+  ];
+  return traits.indexOf(true);
+}

@@ -1,0 +1,31 @@
+/** What the verdicts of the routes leave out. Every format says so, also for a pass. */
+import { grouped } from "../../core/grouped.ts";
+import type { Report } from "../report.ts";
+import type { ReportedRoute } from "../reported-route.ts";
+import { fewNames } from "./few-names.ts";
+
+type Role = NonNullable<ReportedRoute["roles"]>[number];
+
+const KINDS = { keys: "records of keys", cache: "caches", "request-log": "request logs", log: "logs" };
+const SOURCES = { experiment: "", snapshot: " in the snapshot", name: ", by a guess" };
+
+/** At most three sentences. `namesMax`: so many columns are named. */
+export function leftOutOfRoutes({ routes = [] }: Pick<Report, "routes">, namesMax = Infinity): readonly string[] {
+  const roles = grouped(
+    routes.flatMap((one) => one.roles ?? []),
+    ({ kind, source }) => `${kind} ${source}`,
+  );
+  const masked = [...new Set(routes.flatMap(({ notCompared = [] }) => notCompared))];
+  const older = [...new Set(routes.flatMap(({ olderSnapshot }) => olderSnapshot ?? []))];
+  const ofOlder = `${older.join(", ")} lists no logs, so whatever looks like one is still a note. Run with --update-routes, and review its \`logs\` line`;
+  return [
+    ...(older.length > 0 ? [ofOlder] : []),
+    ...(roles.size > 0 ? [`not counted as effects: ${[...roles.values()].map(rolesInWords).join("; ")}`] : []),
+    ...(masked.length > 0 ? [`not compared in the routes that make them vary: ${fewNames(masked, namesMax)}`] : []),
+  ];
+}
+
+function rolesInWords(roles: readonly [Role, ...Role[]]): string {
+  const [{ kind, source }] = roles;
+  return `${[...new Set(roles.map(({ name }) => name))].join(", ")} (${KINDS[kind]}${SOURCES[source]})`;
+}
