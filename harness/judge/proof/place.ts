@@ -31,6 +31,8 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
   readonly isShared?: boolean;
   /** Its writes are booked by their time. A defect mostly shows in the victim's scenario, and else in a later one. */
   readonly isBookedByTime?: boolean;
+  /** What the policy of its route alone makes of the defect. That saves judging all other routes again. */
+  foresee?(defect: Defect, victims: readonly Victim[]): "fails" | "asks" | undefined;
   /** A copy of the record in which each victim has the defect. Null: there is no such defect here. */
   plant(defect: Defect, victims: readonly Victim[]): RunHistory | null;
 }

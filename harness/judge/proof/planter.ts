@@ -25,6 +25,8 @@ export class Planter {
   readonly places: readonly Place[];
   readonly #judgement: Judgement;
   readonly #memory = new Memory();
+  /** The foreseen outcomes that the whole judge has confirmed once, with their defects. */
+  readonly #confirmed = new Set<string>();
 
   constructor(recorded: RunHistory, judgement: Judgement) {
     this.#judgement = judgement;
@@ -33,10 +35,13 @@ export class Planter {
 
   /** Null: the defect does not fit the place. */
   outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
+    const foreseen = place.foresee?.(defect, victims);
+    if (foreseen && this.#confirmed.has(`${defect} ${foreseen}`)) return foreseen;
     const planted = place.plant(defect, victims);
     if (planted === null) return null;
     const tallied = withFootprints(planted, this.#memory);
     const outcome = this.#outcomeIn(tallied, place, victims, place.isShared ?? false);
+    if (outcome === foreseen) this.#confirmed.add(`${defect} ${foreseen}`);
     return outcome === "passes" && place.isBookedByTime ? this.#outcomeIn(tallied, place, victims, true) : outcome;
   }
 

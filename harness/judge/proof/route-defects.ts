@@ -14,13 +14,17 @@ const CONTROLS = ["second", "missing"] as const;
 /** A second or a missing write at one of its places would have failed the route. */
 export function isProved(group: RestoredGroup): boolean {
   const [victim] = victimsIn(group);
-  return writesBySite(group).some((write) =>
-    CONTROLS.some((defect) => {
-      const trial = victim && planted(group, victim, write, defect);
-      const found = trial && assess(group, trial);
-      return found !== undefined && levelOf(found) === "failure";
-    }),
-  );
+  const fails = (write: StateDifference) =>
+    victim !== undefined && CONTROLS.some((defect) => reactionTo(group, victim, write, defect) === "fails");
+  return writesBySite(group).some(fails);
+}
+
+/** Undefined: the defect does not fit the write, or is at most a note. */
+export function reactionTo(group: RestoredGroup, victim: RestoredTrial, write: StateDifference, defect: Defect) {
+  const trial = planted(group, victim, write, defect);
+  const found = trial && assess(group, trial);
+  const level = found && levelOf(found);
+  return level === "failure" ? "fails" : level === "question" ? "asks" : undefined;
 }
 
 /** The defects at this write that a snapshot of an earlier release still lets pass, each with its reason. */

@@ -9,7 +9,7 @@ import { isOtherNumber } from "../trials/restored/roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "../trials/restored/roles/roles.ts";
 import { choicesAt } from "../trials/restored/route-tallies.ts";
 import { allExcused, type Place } from "./place.ts";
-import { notedDefects, planted, victimsIn, writesBySite } from "./route-defects.ts";
+import { notedDefects, planted, reactionTo, victimsIn, writesBySite } from "./route-defects.ts";
 
 const OF_ROLES: Readonly<Record<Role["kind"], string>> = {
   keys: "it is a record of keys, which may differ while a repeat is safe",
@@ -35,6 +35,10 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
             isRetried: true,
             isDisturbed: false,
           })),
+          foresee(defect, [chosen]) {
+            const victim = victims.find(({ reference }) => reference === chosen?.reference);
+            return victim && reactionTo(group, victim, write, defect);
+          },
           plant(defect, chosen) {
             const own = victims.filter((one) => chosen.some(({ reference }) => reference === one.reference));
             const trials = group.trials.map((trial) => {

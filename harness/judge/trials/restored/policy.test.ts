@@ -136,6 +136,7 @@ describe("a swallowed insert", () => {
     expect(withNumber("user_id", "41", { isKnownId: true })).toBe("note");
     expect(withNumber("user_id", "41")).toBe("question");
     expect(withNumber("user_id", "1", { fields: ["/seats"] })).toBe("question");
+    expect(withNumber("action_flag", "2", { fields: ["/category"] })).toBe("note");
     expect(withNumber("level", "2", { type: "decimal" })).toBe("question");
   });
 });

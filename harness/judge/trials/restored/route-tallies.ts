@@ -59,8 +59,10 @@ export function routeLineOf({ restored: { journey, route } }: RestoredGroup, ans
 
 export function choicesAt(group: RestoredGroup, difference: StateDifference): Question["choices"] {
   const { route, dependency } = routeAt(difference.change.place);
+  // One answer covers all fields of a document.
+  const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
   if (difference.change.kind !== "call" || !dependency)
-    return choicesFor([siteOfDifference(difference)], group.rules, difference.side === "missing");
+    return choicesFor([site], group.rules, difference.side === "missing");
   return [
     { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },
     { when: "if this call is no effect", line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]` },

@@ -69,7 +69,10 @@ function senseOfCell(group: RestoredGroup, change: StateChange, column: string, 
   if (column.includes("/") && isCopy(group, value)) return "none";
   if (type === "decimal" || /[.-]/.test(value)) return "quantity";
   if (site in varying || value.length > DIGITS_MAX) return "none";
-  if (fields.some((field) => !isNamedAsCode(field)) && value !== "1") return "quantity";
+  // A small number also equals some field of a long form by chance.
+  const isAmountField = (field: string) =>
+    Number(value) > SMALL_MAX ? !isNamedAsCode(field) : isNamedAsQuantity(field);
+  if (fields.some(isAmountField) && value !== "1") return "quantity";
   if (type === "label") return "none";
   // An older history does not say which numbers are ids.
   const mayBeId = evidence === undefined ? isNamedAsCode(column) : isKnownId || fields.length > 0;
@@ -94,14 +97,14 @@ function numbersOfRow(group: RestoredGroup, change: StateChange) {
   return Object.entries(change.cells).flatMap(([column, value]) => {
     const sense = senseOfCell(group, change, column, value);
     const { fields = [] } = group.restored.evidence?.numbers[`${change.place}.${column}`] ?? {};
-    return sense === "none" ? [] : { sense, column, isRequested: fields.some((field) => !isNamedAsCode(field)) };
+    return sense === "none" ? [] : { sense, column, isRequested: fields.some(isNamedAsQuantity) };
   });
 }
 
 /** A deleted row has no cells in the history, so the new rows of its table stand for it. */
 function numbersOfTable(group: RestoredGroup, place: string) {
   return Object.entries(group.restored.evidence?.numbers ?? {}).flatMap(([site, { type, fields = [] }]) => {
-    const isQuantity = type === "decimal" || (type !== "id" && fields.some((field) => !isNamedAsCode(field)));
+    const isQuantity = type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
     return isQuantity && site.startsWith(`${place}.`)
       ? ({ sense: "quantity", column: site, isRequested: true } as const)
       : [];
