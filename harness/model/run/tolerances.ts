@@ -241,6 +241,10 @@ export const EPOCH_SECONDS_MIN = 1e9;
 
 /** A trial on a checkpoint has one fault or one duplicate, so no request can rightly run more often. */
 export const RUNS_MAX = 2;
+/** Codes, flags, and first ids are at most this large, so such a number may be no quantity. */
+export const SMALL_NUMBER_MAX = 9;
+/** A longer number is a generated id, and no quantity. */
+export const QUANTITY_DIGITS_MAX = 15;
 
 // Planted defects
 

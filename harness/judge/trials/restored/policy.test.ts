@@ -174,6 +174,13 @@ test("a job may count its tries in its own row, and in no other one", () => {
   expect(ruling(route(job("1"), KEYED), retried)).toBe("failure effect");
 });
 
+test("the row of a key may count its duplicates, but not the seat that its request has asked for", () => {
+  const rows = (count: string) => [order(), row("t1", { c1: count })];
+  const twice = (numbers = {}) =>
+    ruling(route(rows("1"), { ...KEYED, ...seen({ holdsKey: ["t1"], numbers }) }), played("A201 A201", rows("2")));
+  expect([twice(), twice({ "t1.c1": { fields: ["/seats"] } })]).toEqual(["note retry-mark", "failure effect"]);
+});
+
 test("a key that expires is a cache only if the experiment says so", () => {
   const quota = (): StateChange => ({ ...row("redis:cache:*", { value: "70" }), expires: true });
   const lost = (caches: string[]) =>

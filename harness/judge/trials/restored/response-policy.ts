@@ -14,8 +14,6 @@ interface Case extends Comparison {
   readonly isRight: boolean;
 }
 
-const CONFLICT = 409;
-
 export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "key-in-field",
@@ -75,7 +73,7 @@ function isBroken({ trial }: Case): boolean {
 
 function isStoredFailure(found: Case): boolean {
   const { group, trial } = found;
-  const isFinal = !isBroken(found) && trial.end.responses.at(-1)?.status !== CONFLICT;
+  const isFinal = !isBroken(found) && trial.end.responses.at(-1)?.status !== 409;
   const hasEffect = leftBy(found).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
   return isFinal && group.restored.onceBy[group.name] !== "event" && trial.end.changes.some(saysFailed) && !hasEffect;
 }

@@ -7,7 +7,7 @@ import type { Harm } from "../../../model/target/harm.ts";
 import { repeatInWords } from "../../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
-import { RANKS, rankOf } from "./roles/rank.ts";
+import { rankOf } from "./roles/rank.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -18,7 +18,7 @@ export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Ha
   const response = found.response?.level === "failure" ? found.response : null;
   const [worst, ...others] = differences
     .flatMap(({ level, difference }) => (level === "failure" ? difference : []))
-    .sort((one, other) => rankFor(harm, one) - rankFor(harm, other));
+    .sort((one, other) => isBeside(harm, one) - isBeside(harm, other) || rankOf(one) - rankOf(other));
   const state = worst && amountsOf(worst, found);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
   const { withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
@@ -67,6 +67,7 @@ export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): rea
   ];
 }
 
-function rankFor(harm: Harm, difference: StateDifference): number {
-  return rankOf(difference) + (harm === "twice" && !isSurplus(difference) ? RANKS : 0);
+/** 1: it does not show the harm itself. */
+function isBeside(harm: Harm, difference: StateDifference): number {
+  return Number(harm === "twice" && !isSurplus(difference));
 }

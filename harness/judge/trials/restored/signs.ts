@@ -1,9 +1,14 @@
 /** The conditions of the policy that look at values and at the course of a trial. */
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
-import { isNumeric, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
+import {
+  isNumeric,
+  type StateChange,
+  type StateDifference,
+  siteOfDifference,
+} from "../../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../../model/run/tolerances.ts";
 import { cleanOf, writesOfRepeat, writesOnce } from "./right-ends.ts";
-import { hasClearQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
+import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { countsTries, isInbox } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
@@ -30,7 +35,10 @@ export function isMarkOfRetry({ group, trial, difference }: Found): boolean {
   if (difference.side !== "other" || difference.change.kind !== "insert") return false;
   const owner = countsTries(group, difference);
   if (owner === undefined || (owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference))) return false;
-  const { found, due, laterBy } = difference;
+  const { change, found, due, laterBy } = difference;
+  const isOnlyWrite = writesOnce(group).every(({ place }) => place === change.place);
+  // One seat that is added to its row again looks like a count of tries.
+  if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
   const isCount = /^\d$/.test(found ?? "") && /^[01]?$/.test(due ?? "") && Number(found) > Number(due);
   const isError = due === null && found?.startsWith("[") === true;
   const isDelay = owner === "job" && (laterBy !== undefined || (due === null && found === "<today>"));

@@ -46,7 +46,10 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     journey,
     route: name,
     ...(roles && { ...roles, evidence: { ...roles.evidence, transient: await transientOf(writer) } }),
-    ...(file?.saved && { snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) } }),
+    ...(file &&
+      hasSnapshot(file) && {
+        snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) },
+      }),
     ...(tables?.undecided === "warn" && { acceptsQuestions: true as const }),
     ...(hasFormToken(request) && { hasFormToken: true as const }),
     ...(answer && { answer }),
@@ -56,6 +59,11 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
     faultMay: Object.fromEntries(faultMay),
   };
+}
+
+/** An `init` that fails leaves a snapshot without lines, which is none of an earlier release. */
+function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
+  return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
 }
 
 function isPage({ request, response }: JourneyRequest): boolean {

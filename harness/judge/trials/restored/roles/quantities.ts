@@ -4,15 +4,12 @@
  */
 import type { RestoredGroup } from "../../../../model/run/related.ts";
 import { isNumeric, type StateChange, type StateDifference } from "../../../../model/run/state-changes.ts";
+import { QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../../model/run/tolerances.ts";
 import { writesOnce } from "../right-ends.ts";
 import { isBookkeeping, isNamedAsCode, isNamedAsQuantity } from "./names.ts";
 
 type Sense = "quantity" | "unclear" | "none";
 
-/** Codes, flags, and first ids are at most this large. */
-const SMALL_MAX = 9;
-/** A longer number is a generated id. */
-const DIGITS_MAX = 15;
 const HTTP_STATUS = /^(20[0-4]|30[1-478]|40[0-49]|422|429|50[0-4])$/;
 
 /** No name decides this. */
@@ -60,6 +57,12 @@ export function isOtherNumber({ restored }: RestoredGroup, difference: StateDiff
   return restored.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
 }
 
+/** The schema or the request says that this column holds a quantity, whatever its value is. */
+export function isKnownQuantity({ restored }: RestoredGroup, site: string): boolean {
+  const { type, fields = [] } = restored.evidence?.numbers[site] ?? {};
+  return type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
+}
+
 /** What one cell is, by itself. */
 function senseOfCell(group: RestoredGroup, change: StateChange, column: string, value: string | null): Sense {
   const { evidence, varying } = group.restored;
@@ -68,15 +71,15 @@ function senseOfCell(group: RestoredGroup, change: StateChange, column: string, 
   if (value === null || !isNumeric(value) || Number(value) === 0 || type === "id") return "none";
   if (column.includes("/") && isCopy(group, value)) return "none";
   if (type === "decimal" || /[.-]/.test(value)) return "quantity";
-  if (site in varying || value.length > DIGITS_MAX) return "none";
+  if (site in varying || value.length > QUANTITY_DIGITS_MAX) return "none";
   // A small number also equals some field of a long form by chance.
   const isAmountField = (field: string) =>
-    Number(value) > SMALL_MAX ? !isNamedAsCode(field) : isNamedAsQuantity(field);
+    Number(value) > SMALL_NUMBER_MAX ? !isNamedAsCode(field) : isNamedAsQuantity(field);
   if (fields.some(isAmountField) && value !== "1") return "quantity";
   if (type === "label") return "none";
   // An older history does not say which numbers are ids.
   const mayBeId = evidence === undefined ? isNamedAsCode(column) : isKnownId || fields.length > 0;
-  return mayBeId || Number(value) <= SMALL_MAX || HTTP_STATUS.test(value) ? "unclear" : "quantity";
+  return mayBeId || Number(value) <= SMALL_NUMBER_MAX || HTTP_STATUS.test(value) ? "unclear" : "quantity";
 }
 
 function numbersIn(group: RestoredGroup, difference: StateDifference) {
@@ -103,12 +106,9 @@ function numbersOfRow(group: RestoredGroup, change: StateChange) {
 
 /** A deleted row has no cells in the history, so the new rows of its table stand for it. */
 function numbersOfTable(group: RestoredGroup, place: string) {
-  return Object.entries(group.restored.evidence?.numbers ?? {}).flatMap(([site, { type, fields = [] }]) => {
-    const isQuantity = type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
-    return isQuantity && site.startsWith(`${place}.`)
-      ? ({ sense: "quantity", column: site, isRequested: true } as const)
-      : [];
-  });
+  return Object.keys(group.restored.evidence?.numbers ?? {})
+    .filter((site) => site.startsWith(`${place}.`) && !site.includes("/", place.length) && isKnownQuantity(group, site))
+    .map((column) => ({ sense: "quantity", column, isRequested: true }) as const);
 }
 
 /** A stored request or response repeats numbers that the request also writes to a column. */

@@ -2,9 +2,7 @@
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { isCountOfRequests, isOtherAmount, isState, mayBeLog } from "./names.ts";
 
-export const RANKS = 6;
-
-/** From 0, for a call, to below `RANKS`. */
+/** The lowest tells most. */
 export function rankOf(difference: StateDifference): number {
   const { change, side, column = "" } = difference;
   const traits = [
