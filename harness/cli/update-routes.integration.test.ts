@@ -27,7 +27,9 @@ test("a route that was safe fails when it runs again, also in an update and from
   const { code, stdout, stderr } = await idemproof(UPDATE, { directory });
   expect(code, stdout + stderr).toBe(1);
   expect(stdout).toMatch(/DELETE +\/account +not tested: no journey reaches it/);
-  expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toBe("POST /payouts: refused");
+  expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toMatch(
+    /^POST \/payouts: refused\n.*\nlogs: \[\]\n$/s,
+  );
   await rm(join(directory, "smoke.routes.yaml"));
   const checked = await idemproof(["check", "reports/latest/history.ndjson"], { directory });
   expect(checked.stdout).toContain("runs again; was safe");

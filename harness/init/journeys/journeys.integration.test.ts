@@ -37,6 +37,7 @@ test("a test becomes a journey without guessed switches, and a second init chang
   expect(journeys).toEqual({ client: { command: "node client.mjs", snapshot: "client.routes.yaml" } });
   expect(parse(await readFile(join(directory, "client.routes.yaml"), "utf8"))).toEqual({
     "POST /hooks": "changes nothing",
+    logs: [],
   });
   expect(start.env).toEqual({ PORT: "${port}", PROVIDER_URL: "${dependency.provider}" });
   expect(dependencies.provider.key).toEqual({ header: "Idempotency-Key" });

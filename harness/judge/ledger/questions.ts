@@ -5,7 +5,7 @@ import { grouped } from "../../core/grouped.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
-import { isRestored, keylessKindOf } from "../../model/run/related.ts";
+import { GROUP_SCENARIOS, isRestored, keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { unreadWriteReasons, unwatchedStoreReason } from "../../model/run/watch-gaps.ts";
@@ -96,6 +96,8 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
   const { tally, harm, attempts, scenario } = doubts.find((one) => one.harm === "twice") ?? doubts[0];
   const count = doubts.filter((one) => one.harm === harm).length;
   const { what, found, expected, sent = counted(attempts, "attempt"), after = "one success" } = tally.amounts ?? {};
+  if (scenario.split("/").at(-1) === GROUP_SCENARIOS.journey)
+    return `after ${sent}, ${what} is ${found}. After ${after} it is ${expected}`;
   const example = `${what} is ${found} after ${sent} in ${scenario}, and ${expected} after ${after}`;
   if (keylessKindOf(scenario)) return `${tally.site} differs in ${counted(count, "trial")}: ${example}`;
   const deed = tally.isOtherAmount ? "has another amount in" : DEEDS[harm];

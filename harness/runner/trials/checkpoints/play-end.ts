@@ -96,7 +96,7 @@ class PlayEnd {
       this.#isRepeated &&= !this.#isBlocked;
       review = await this.#look(unheardMs);
       if (this.#isBlocked && !isWrong(review)) review = await this.repeat(review);
-      if (isWrong(review)) review = await this.#again(review);
+      if (needsRetry(review)) review = await this.#again(review);
       if (!isWrong(review)) break;
     }
     return review;
@@ -122,7 +122,7 @@ class PlayEnd {
     const [play, kind] = [this.#play, this.#kind];
     if (last.needsRepeat && !this.#isRepeated) return this.repeat(last);
     // Each retry of a request that hangs costs a timeout, so only the oldest state gets one.
-    if (!isWrong(last) || (play.isHanging && (play.end.agedMs ?? 0) < this.#patienceMs)) return last;
+    if (!needsRetry(last) || (play.isHanging && (play.end.agedMs ?? 0) < this.#patienceMs)) return last;
     const retries = kind === "fault" || (kind !== "variation" && kind !== "repeat" && !last.hasSurplus);
     const members = [...(retries ? play.open : []), ...(kind === "fault" ? [this.#ending.scheduled ?? []].flat() : [])];
     await this.#send(members);
@@ -150,4 +150,9 @@ class PlayEnd {
     if (!(await until(isOver, leastMs + 3 * (quietMs + pollMs), LOOK_EVERY_MS))) await play.look();
     return this.#ending.review();
   }
+}
+
+/** A refusal that has left nothing is only a note, but a lock may have caused it that a later retry finds free. */
+function needsRetry(review: TrialReview): boolean {
+  return isWrong(review) || review.sites.includes("valid-request-refused");
 }

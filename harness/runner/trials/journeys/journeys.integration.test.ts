@@ -70,7 +70,7 @@ test.each([
   ["examples/box-office", PAY + BOOK, []],
 ])("%s has the same verdict on restored checkpoints as with fresh objects", async (folder, script, failed) => {
   const { name, start } = await shipped(folder, { SMOKE: POST + script });
-  const routes = { "POST /shows/:id/tickets": "allowed" };
+  const routes = { "POST /shows/:id/tickets": "allowed", "POST /shows": "allowed", "POST /invoices": "allowed" };
   const ran = await run({
     name,
     start,
