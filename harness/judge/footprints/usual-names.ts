@@ -1,4 +1,4 @@
-/** Classifies tables and columns by their usual names. A name may only turn a question into a failure. */
+/** Classifies tables and columns by their usual names. The judges of operations, of journeys, and of loads each say what a name may decide. */
 import { baseNameOf, FILE_TABLE, isFile } from "../../model/run/writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);

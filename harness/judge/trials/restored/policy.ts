@@ -215,7 +215,7 @@ function isRecord(comparison: Comparison): (difference: StateDifference) => bool
   };
 }
 
-/** A second row for one key is not one. */
+/** A second row for one key is never excused. */
 function isOfKeyRecord({ role, difference: { side, change }, clean }: Case): boolean {
   return role?.kind === "keys" && (side !== "extra" || clean.end.changes.every(({ place }) => place !== change.place));
 }

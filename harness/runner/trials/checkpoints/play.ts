@@ -112,7 +112,7 @@ export class Play {
     return read;
   }
 
-  /** Sends the member once more. Its response is none of the trial's `responses`. */
+  /** Sends the member once more. Its response is not added to the trial's `responses`. */
   async repeat(member: string): Promise<ReadResponse | undefined> {
     const [{ responses }, { isHanging }] = [this.end, this];
     const [response] = await this.send([member], this.outcomes.length);

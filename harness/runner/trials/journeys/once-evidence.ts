@@ -1,5 +1,5 @@
 /**
- * Does a request promise to take effect once? Only here do names decide something about a journey. A wrong guess loses
+ * Does a request promise to take effect once? The names of its headers and fields decide that. A wrong guess loses
  * no request, and `routes` in the target file corrects it.
  */
 import type { OnceBy } from "../../../model/run/restored.ts";

@@ -61,7 +61,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
   };
 }
 
-/** An `init` that fails leaves a snapshot without lines, which is none of an earlier release. */
+/** An `init` that fails leaves a snapshot without lines. That must not count as a snapshot of an earlier release. */
 function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
   return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
 }

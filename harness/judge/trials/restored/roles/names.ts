@@ -39,7 +39,7 @@ export function isNamedAsAmount(column: string): boolean {
   return !isNamedAsCode(column) && !isBookkeeping(column);
 }
 
-/** A log, a session, or a record of keys. The route of a dependency is none. */
+/** A log, a session, or a record of keys. The route of a dependency never is one. */
 export function isNamedAsRecord(place: string): boolean {
   return !/^[A-Z]+ /.test(place) && isRecordTable(place);
 }
