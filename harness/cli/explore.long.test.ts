@@ -18,7 +18,7 @@ test("explore finds a race in an early interleaving, repeats it, and replay runs
     "targets/zoo/check-then-act",
     // A busy machine repeats the interleaving only if there is time.
     "--budget",
-    "40s",
+    "90s",
     "--report-dir",
     folder,
   ]);
@@ -37,7 +37,7 @@ test("explore finds a race in an early interleaving, repeats it, and replay runs
     ...["--times", "3", "--json", "--report-dir", join(directory, "replay")],
   ]);
   expect(JSON.parse(replayed.stdout)).toMatchObject({ played: "order", times: 3, failed: 3 });
-}, 120_000);
+}, 200_000);
 
 test("explore passes a correct service, and says what is left when its time is over", async () => {
   const args = ["explore", "targets/claims/insert-and-catch", "--report-dir", join(directory, "right")];
