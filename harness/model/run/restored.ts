@@ -104,6 +104,8 @@ export interface TrialEnd {
   readonly heldUntil?: number;
   /** The times that it stored were made older by this much, so that leases and delays have run out. */
   readonly agedMs?: number;
+  /** Each time that they were aged, with the age that they then had in all. */
+  readonly ageings?: readonly { readonly at: number; readonly ms: number }[];
   /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial is accused. */
   readonly isSecondPlay?: true;
   /** The later request of the journey after which the state was right. */

@@ -122,8 +122,10 @@ export class Play {
 
   /** Makes the times that it has stored so much older in all. `wakesQueues`: workers restart, to notice that. */
   async ageTo(ms: number, wakesQueues = true): Promise<void> {
+    const at = this.setting.tools.stage.now();
     await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues);
     this.end.agedMs = ms;
+    if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
   }
 
   /** Reads the stores. */
