@@ -36,7 +36,7 @@ test.each(RUNS)("the history in %s gets the results of 4f3c183b, apart from corr
   const resultsIn = ({ routes = [] }: Report) => Object.fromEntries(routes.map(({ route, result }) => [route, result]));
   expect(resultsIn(report)).toEqual({ ...resultsIn(before), ...CORRECTED[folder] });
   const isOfFailures = (line: string): boolean =>
-    !/^(verdict: pass -> inconclusive|routes|keys|open questions)/.test(line);
+    !/^(verdict: pass -> inconclusive|routes|keys|open questions|repairs: \(none\))/.test(line);
   expect(differencesBetween(before, report).filter(isOfFailures)).toEqual([]);
   expect(report.verdict).toBe(folder === "records" ? "inconclusive" : before.verdict);
 });

@@ -15,6 +15,8 @@ type Defect = Known["new"][number];
 interface Seen extends Defect {
   /** The harm of the violation itself. */
   readonly harm?: string | undefined;
+  /** What an earlier release called its route. */
+  readonly formerName?: string | undefined;
   /** The indexes of its possible causes in the report. */
   readonly causes: readonly number[];
 }
@@ -62,6 +64,7 @@ function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): r
     invariant,
     scenario,
     operation: route?.name,
+    ...(route?.formerName !== undefined && { formerName: route.formerName }),
     place,
     harm,
     cause: route?.disturbance,
@@ -125,7 +128,10 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
     file[kind].flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
   return {
     format: 1,
-    failures: defectsIn(file).map(({ scenario, causes: _causes, ...rest }) => ({ ...rest, scenarios: [scenario] })),
+    failures: defectsIn(file).map(({ scenario, causes: _causes, formerName: _name, ...rest }) => ({
+      ...rest,
+      scenarios: [scenario],
+    })),
     inconclusive: { scenarios: idsOf("scenarios", "inconclusive"), reasons: file.reasons },
     checked: {
       invariants: idsOf("invariants", "pass", "fail", "inconclusive"),
@@ -167,19 +173,19 @@ function isSame(now: Seen, then: Seen): boolean {
   return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
 }
 
-function isSameDeed(one: Defect, other: Defect): boolean {
+function isSameDeed(one: Seen, other: Seen): boolean {
   return (
     one.invariant === other.invariant &&
     one.scenario === other.scenario &&
-    isAlike(one.operation, other.operation) &&
+    isAlike(one.operation, other.operation, one.formerName ?? other.formerName) &&
     isAlike(one.place, other.place) &&
     ((one.place ?? other.place) === undefined || isAlike(one.cause, other.cause))
   );
 }
 
 /** Older reports do not name the operation, and unlisted violations have neither. */
-function isAlike(one: string | undefined, other: string | undefined): boolean {
-  return one === undefined || other === undefined || one === other;
+function isAlike(one: string | undefined, other: string | undefined, formerName?: string): boolean {
+  return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
 }
 
 function isChecked({ checked }: KnownFile, { scenario, invariant }: Defect): boolean {
@@ -205,6 +211,6 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {
-  const defects = seen.map(({ harm: _harm, causes: _causes, ...defect }) => defect);
+  const defects = seen.map(({ harm: _harm, causes: _causes, formerName: _name, ...defect }) => defect);
   return [...new Map(defects.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -1,6 +1,7 @@
 /** The table of routes in a report, and what a violation says about its route. */
 
 import { z } from "zod";
+import { DAMAGES } from "../model/run/damage.ts";
 import { reportedSource } from "./reported-trace.ts";
 
 export const reportedRoute = z.strictObject({
@@ -39,22 +40,35 @@ export type ReportedRoute = z.output<typeof reportedRoute>;
 
 export const failedRoute = z.strictObject({
   name: z.string().describe("As in `routes`"),
+  formerName: z.string().optional().describe("What an earlier release called the route, if that differs"),
   partners: z.array(z.string()).describe("The other routes of its trial"),
   disturbance: z.enum(["repeat", "race", "order", "fault", "other-request"]).describe("The kind of its trial"),
-  places: z
-    .array(z.string())
-    .describe("The tables and calls that end wrong, the most telling one first, or `response`"),
+  places: z.array(z.string()).describe("The tables and calls that end wrong, the worst first, or `response`"),
+  column: z.string().optional().describe("The column that is wrong in the first place"),
+  damage: z.enum(DAMAGES).optional().describe("The worst that it does. Failures are shown in the order of this list"),
   isOfNewRows: z.literal(true).optional().describe("The first place has too many or too few new rows"),
   problem: z.string().describe("The headline, without the route"),
   trial: z.string(),
   got: z.string(),
   expected: z.string(),
   details: z.array(z.string()),
-  source: reportedSource.optional(),
+  source: reportedSource.optional().describe("The line of code to change, and then its callers"),
 });
 
 export type FailedRoute = z.output<typeof failedRoute>;
 
 export function routeHeadline({ name, problem }: FailedRoute): string {
   return `${name}: ${problem}`;
+}
+
+/** The lowest is the worst. Among serious damages, and among the others, one that needs an injected fault comes last. */
+export function severityOf({ damage = "other", disturbance }: FailedRoute): number {
+  const tier = 2 * Number(damage === "other") + Number(disturbance === "fault");
+  return tier * DAMAGES.length + DAMAGES.indexOf(damage);
+}
+
+/** Undefined: none of them is a failure of that route. */
+export function worstOf(failures: readonly (FailedRoute | undefined)[], name: string): FailedRoute | undefined {
+  const own = failures.flatMap((one) => (one?.name === name ? one : []));
+  return own.sort((one, other) => severityOf(one) - severityOf(other))[0];
 }

@@ -4,7 +4,7 @@ import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
-import type { RestoredRoute } from "../../model/run/restored.ts";
+import type { RestoredRoute, TrialEnd } from "../../model/run/restored.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
@@ -13,7 +13,7 @@ import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";
 import { answer, HistorySketch, SCENARIO } from "./history-builder.ts";
 
-/** By the first request or the second one. Each statement commits by itself. */
+/** By the first request or the second one. Each statement commits by itself, unless it names a transaction. */
 export type StatementSketch = readonly [request: 0 | 1, text: string, more?: Partial<TracedStatement>];
 
 export interface RouteSketch extends Partial<RestoredRoute> {
@@ -22,7 +22,10 @@ export interface RouteSketch extends Partial<RestoredRoute> {
   /** What its one trial leaves, and what its two requests get. */
   readonly rows?: number;
   readonly statuses?: readonly [number, number];
+  /** In place of `table` and `rows`: what one clean request changes, what two do, and what the trial does. */
+  readonly changes?: Partial<Record<"once" | "twice" | "found", readonly StateChange[]>>;
   readonly trial?: Partial<ConfirmedTrial>;
+  readonly end?: Partial<TrialEnd>;
   readonly statements?: readonly StatementSketch[];
 }
 
@@ -46,9 +49,18 @@ export function reportOfRoutes(routes: readonly RouteSketch[], untested: readonl
 }
 
 function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
-  const { table = "orders", rows = 1, statuses = [201, 201], trial, statements = [], ...facts } = sketch;
+  const {
+    table = "orders",
+    rows = 1,
+    statuses = [201, 201],
+    changes = {},
+    trial,
+    end,
+    statements = [],
+    ...facts
+  } = sketch;
   const name = `${facts.route} #${index + 1}`;
-  const played = (count: number, got: readonly number[]): ConfirmedTrial => ({
+  const played = (count: number, got: readonly number[], given?: readonly StateChange[]): ConfirmedTrial => ({
     reference: `clean-${index}-${got.length}`,
     kind: "clean",
     sent: got.map(() => name),
@@ -57,10 +69,9 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
     refused: {},
     isUnfinished: false,
     end: {
-      changes: Array.from(
-        { length: count },
-        (): StateChange => ({ place: table, kind: "insert", cells: { amount: "5" } }),
-      ),
+      changes:
+        given ??
+        Array.from({ length: count }, (): StateChange => ({ place: table, kind: "insert", cells: { amount: "5" } })),
       responses: got.map((status) => ({
         member: name,
         status,
@@ -68,14 +79,14 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
       })),
     },
   });
-  const own = played(rows, statuses);
+  const own = played(rows, statuses, changes.found);
   const tried: ConfirmedTrial = {
     ...own,
     reference: `trial-${index}`,
     kind: "repeat",
     words: "two requests",
     hasOneDatabase: true,
-    end: { ...own.end, isSecondPlay: true },
+    end: { ...own.end, isSecondPlay: true, ...end },
     trace: { steps: statements.map(statementOf), isCut: false, hasStatements: true, logs: [] },
     ...trial,
   };
@@ -90,23 +101,29 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
       faultMay: {},
       ...facts,
     },
-    trials: [played(0, []), played(1, [201]), tried],
+    trials: [
+      played(0, []),
+      played(1, [201], changes.once),
+      ...(changes.twice ? [played(2, [201, 201], changes.twice)] : []),
+      tried,
+    ],
   };
 }
 
 function statementOf([replica, text, more]: StatementSketch, index: number): TracedStatement {
-  const tables = /(?:from|into|update) (\w+)/.exec(text)?.slice(1) ?? [];
-  const at = 1_000 * (index + 1);
+  const isRead = /^(select|get) /.test(text);
+  const tables = (/(?:from|into|update) (\w+)/.exec(text) ?? /^\w+ (\S*:\S*)/.exec(text))?.slice(1) ?? [];
+  const at = more?.at ?? 100 * (index + 1);
   return {
     type: "statement",
     at,
-    endedAt: at + 100,
+    endedAt: at + 10,
     replica,
     names: [],
     connection: replica,
     transaction: index,
     text,
-    ...(text.startsWith("select")
+    ...(isRead
       ? { kind: "read", reads: tables, writes: [], result: "SELECT 1" }
       : { kind: "write", reads: [], writes: tables, result: "INSERT 0 1" }),
     ...more,

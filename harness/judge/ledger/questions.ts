@@ -115,11 +115,13 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   // These need an answer in every file.
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
-  const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name)).join(", ");
-  const ofTables =
-    names === ""
-      ? []
-      : [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`];
+  const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name));
+  const isRoute = (name: string): boolean => groups.some(({ restored }) => restored.route === name);
+  const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one)).join(", ")];
+  const ofTables = [
+    places && `Idemproof cannot tell whether writes to ${places} are effects`,
+    ofFailures && `Idemproof cannot tell whether what it found on ${ofFailures} is a defect`,
+  ].flatMap((text) => (text ? `${text}: answer each question with one of its lines` : []));
   if (run?.undecided === undefined) {
     // Otherwise the name of a table could turn a failure of a journey into exit code 0.
     const isAsked = groups.some(({ restored }) => !restored.acceptsQuestions);

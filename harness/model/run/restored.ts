@@ -21,6 +21,8 @@ export interface RestoredRoute {
   readonly journey: string;
   /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
   readonly route: string;
+  /** Only if earlier releases gave it another name. Their known failures still have that one. */
+  readonly formerRoute?: string;
   /** By member. The member with the name of the group is the recorded request. */
   readonly onceBy: Readonly<Record<string, OnceBy>>;
   /** By member. Left out by older histories. */
@@ -61,6 +63,8 @@ export interface RestoredRoute {
   readonly unread: readonly string[];
   /** The tables and columns that the service writes for any request, even for one that it refuses. */
   readonly ofEachRequest?: readonly string[];
+  /** The routes of dependencies that it calls before it uses a table that it changes. Left out by older histories. */
+  readonly firstCalls?: readonly string[];
   /** The routes of dependencies without keys, and whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
 }

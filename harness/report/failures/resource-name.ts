@@ -12,6 +12,12 @@ export function resourceNameOf(path: string): string {
   return word === undefined || !word.endsWith("s") ? "operation" : singular(word.toLowerCase().replace(/[_-]+/g, " "));
 }
 
+/** A row of `gift_cards` is a `gift card`. `entry` for a key of Redis or a file. */
+export function rowNameOf(table: string): string {
+  const name = table.replace(/^\w+\./, "").replace(/([a-z])([A-Z])/g, "$1_$2");
+  return /^\w+$/.test(name) ? singular(name.toLowerCase().replaceAll("_", " ")) : "entry";
+}
+
 function singular(word: string): string {
   if (/(ss|us|is|\b[sm]ms)$/.test(word)) return word;
   if (word.endsWith("ies")) return `${word.slice(0, -3)}y`;

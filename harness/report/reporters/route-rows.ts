@@ -2,6 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
+import { worstOf } from "../reported-route.ts";
 import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
@@ -44,15 +45,16 @@ const UNREACHED_ROWS_MAX = 5;
 const UNREACHED_NAMES_MAX = 3;
 
 export function routeRows(report: Report): readonly RouteRow[] {
-  const fresh = report.invariants.flatMap(({ violations }) => violations.filter((one) => !isKnown(report, one)));
+  const fresh = report.invariants.flatMap(({ violations }) =>
+    violations.map((one) => (isKnown(report, one) ? undefined : one.route)),
+  );
   return (report.routes ?? []).map((one) => {
     const { route, result, status = 0, notes = [] } = one;
     // An older report calls a server error a refusal.
     const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // A known failure must not hide a new one on its route.
-    const reason =
-      (result === "fail" && fresh.find((other) => other.route?.name === route)?.route?.problem) || one.reason;
+    const reason = (result === "fail" && worstOf(fresh, route)?.problem) || one.reason;
     const [method = "", ...path] = route.split(" ");
     const state = result === "fail" && isAllKnown(report, one) ? "known" : result;
     const ofRepeat =

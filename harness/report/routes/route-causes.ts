@@ -1,6 +1,7 @@
 /** The violations of a run of journeys, and their causes. All are listed, because `--known` tells them apart. */
 
 import { shellWord } from "../../core/shell-word.ts";
+import { lineText, type Source } from "../../core/source-line.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isWrong } from "../../judge/trials/restored/assessment.ts";
 import { assessmentsOf } from "../../judge/trials/restored/route-tallies.ts";
@@ -9,16 +10,19 @@ import type { Step } from "../../model/run/scenario.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { TRIGGERS } from "../failures/trigger.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../report.ts";
+import { severityOf } from "../reported-route.ts";
 import { witnessOf } from "../reported-violation.ts";
 import { traceOf } from "../trace/make-trace.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
-import { routeAdvice } from "./route-advice.ts";
+import { type Repair, seenIn } from "./repairs/seen.ts";
+import { repairOf } from "./route-advice.ts";
 import { routeSource } from "./route-source.ts";
 
 type Cause = NonNullable<Report["causes"]>[number];
 
 interface Listed extends FailedTrial {
   readonly reported: ReportedViolation;
+  readonly repair: Repair | undefined;
 }
 
 export function routeFailuresOf({ invariants, history }: Judgement): {
@@ -32,7 +36,7 @@ export function routeFailuresOf({ invariants, history }: Judgement): {
     violations.flatMap(({ scenario, violation }, index): Listed | [] => {
       const own = history.scenarios.find((one) => one.scenario.id === scenario);
       const failed = own && failedTrialOf(own, violation);
-      return failed ? { ...failed, reported: reportedOf(failed, id, index + 1, writers) } : [];
+      return failed ? listed(failed, id, index + 1, writers) : [];
     }),
   );
   const clusters: [Listed, ...Listed[]][] = [];
@@ -41,7 +45,10 @@ export function routeFailuresOf({ invariants, history }: Judgement): {
     if (cluster) cluster.push(one);
     else clusters.push([one]);
   }
-  const causes = clusters.map(causeOf);
+  const causes = clusters
+    .map(ledBy)
+    .sort(([one], [other]) => severityOf(one.route) - severityOf(other.route))
+    .map(causeOf);
   const shown = new Map(causes.map(({ violation, recipe }) => [violation, recipe]));
   // A history that lacks the plan of a trial gives no recipe, so the violation itself has the trace.
   const violations = all.map((one) =>
@@ -50,21 +57,17 @@ export function routeFailuresOf({ invariants, history }: Judgement): {
   return { violations, causes };
 }
 
-function reportedOf(
-  failed: FailedTrial,
-  invariant: string,
-  number: number,
-  writers: readonly string[],
-): ReportedViolation {
+function listed(failed: FailedTrial, invariant: string, number: number, writers: readonly string[]): Listed {
   const { violation, history, route, trigger } = failed;
   const { kind, message, expected, actual, harm, permit } = violation;
   const { run, scenario } = history;
   const id = `${invariant}.${number}`;
-  const advice = routeAdvice(failed);
-  const source = advice ? undefined : routeSource(failed);
+  const seen = seenIn(failed);
+  const repair = repairOf(seen);
+  const source = routeSource(seen, repair);
   const partners = route.partners.filter((one) => writers.includes(one));
   const flags = [route.name, ...partners].map((one) => `--route ${shellWord(one)}`);
-  return {
+  const reported: ReportedViolation = {
     id,
     invariant,
     kind,
@@ -79,15 +82,20 @@ function reportedOf(
     harm,
     trigger,
     ...(permit && { permit }),
-    ...(advice && { advice }),
+    ...(repair && { advice: adviceOf(repair) }),
     attempts: [...violation.attempts],
     witnesses: history.attempts.map((one) => witnessOf(one, history)),
     repeat: [run.command, ...flags].join(" "),
     replay: run.recipe ? `${run.recipe.command} ${id}` : "",
   };
+  return { ...failed, reported, repair };
 }
 
-/** A trial with a repair leads, then the most common trigger, then the one with the fewest requests at once. */
+function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation["advice"] {
+  return { id, title, text, facts, code: "", ...(about?.source && { source: [...about.source] }) };
+}
+
+/** For joining: a trial with a repair comes first, then the most common trigger, then the fewest requests at once. */
 function rankOf({ reported, trigger, trial }: Listed): number {
   const [step] = trial.plan?.steps ?? [];
   const atOnce =
@@ -105,6 +113,7 @@ function rankOf({ reported, trigger, trial }: Listed): number {
 function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
+  if (haveOneLine(lead, other)) return true;
   if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
   const [place = ""] = theirs.places;
   // A passed limit, an expired lease, or a lost record of a key must not hide behind the failure of a plain race.
@@ -115,7 +124,9 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
       theirs.places.some((one) => ours.places.includes(one)) ||
       (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
     );
-  const hasOtherStatement = repair?.facts.join() !== otherRepair?.facts.join();
+  const [ourLine, theirLine] = [lead, other].map(({ reported }) => innermost(reported.route?.source));
+  const hasOtherLine = ourLine !== undefined && theirLine !== undefined && ourLine !== theirLine;
+  const hasOtherStatement = hasOtherLine || repair?.facts.join() !== otherRepair?.facts.join();
   return (
     ours.places[0] === place &&
     lead.wrong[0]?.column === other.wrong[0]?.column &&
@@ -125,16 +136,36 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
   );
 }
 
+/** One change of one line repairs both. */
+function haveOneLine({ repair: ours }: Listed, { repair: theirs }: Listed): boolean {
+  if (ours === undefined || theirs === undefined || ours.id !== theirs.id) return false;
+  return (["about", "sharedStep"] as const).some((step) => {
+    const line = innermost(ours[step]?.source);
+    return line !== undefined && line === innermost(theirs[step]?.source);
+  });
+}
+
+function innermost([line]: Source = []): string | undefined {
+  return line && lineText(line);
+}
+
 function occasionOf({ trial: { plan, end } }: Listed): "limit" | "lease" | "final-repeat" | "plain" {
   if (plan && isRaceForLimit(plan)) return "limit";
   return end.hasExpired ? "lease" : end.beforeRepeat ? "final-repeat" : "plain";
 }
 
+/** Of the members that have the repair, the worst one leads, and then one with a line of code. */
+function ledBy(members: readonly [Listed, ...Listed[]]): [Listed, ...Listed[]] {
+  const costOf = ({ route, reported }: Listed): number =>
+    2 * severityOf(route) + Number(reported.route?.source === undefined);
+  const lead = members
+    .filter(({ repair }) => repair?.id === members[0].repair?.id)
+    .reduce((best, one) => (costOf(one) < costOf(best) ? one : best));
+  return [lead, ...members.filter((one) => one !== lead)];
+}
+
 function causeOf(members: readonly [Listed, ...Listed[]]): Cause {
-  // The time for replays may have ended before that of the first member.
-  const isLike = ({ reported }: Listed): boolean => reported.advice?.id === members[0].reported.advice?.id;
-  const lead = members.find((one) => isLike(one) && one.trial.trace?.steps.some(({ source }) => source)) ?? members[0];
-  const others = members.filter((one) => one !== lead);
+  const [lead, ...others] = members;
   const { id, harm, advice } = lead.reported;
   const operations = [...new Set(members.map(({ route }) => route.name))];
   const recipe = recipeOf(lead);
@@ -171,7 +202,7 @@ function recipeOf(lead: Listed): ReportedRecipe | undefined {
   };
 }
 
-function traced({ history, reported }: Listed): ReportedViolation {
-  const trace = traceOf(history, reported);
+function traced({ history, reported, trial, repair }: Listed): ReportedViolation {
+  const trace = traceOf(history, reported, { notes: repair?.notes ?? [], end: trial.end });
   return trace ? { ...reported, trace } : reported;
 }

@@ -1,22 +1,29 @@
-/** The line of code for a failed trial that has no repair. */
+/** The line of code that a failed trial names. */
 import type { Source } from "../../core/source-line.ts";
-import { deedsOf } from "../trace/deeds.ts";
-import { staleReads } from "../trace/stale-reads.ts";
-import { isLasting, placeOf } from "../trace/timeline.ts";
-import type { FailedTrial } from "./failed-trial.ts";
+import type { TracedStep } from "../../model/run/trace.ts";
+import { type Deed, isAt, isLasting, isWrite, placeOf } from "../trace/timeline.ts";
+import type { Repair, Seen } from "./repairs/seen.ts";
 
-/**
- * The harm often shows far from its cause, such as in the job that sends a mail. A guard belongs at the only stale read,
- * or before the first write that the repeat makes again. Undefined: the trace decides.
- */
-export function routeSource({ history, route: { disturbance } }: FailedTrial): Source | undefined {
-  const { trace, attempts } = history;
-  if (!trace?.steps.some(({ source }) => source)) return undefined;
-  const deeds = deedsOf(history, trace.steps, attempts);
-  const stale = disturbance === "race" ? staleReads(deeds).map(({ read }) => read.step) : [];
-  if (new Set(stale.map(({ text }) => text)).size === 1) return stale[0]?.source;
-  if (disturbance !== "repeat") return undefined;
-  const writesOf = (at: number) => deeds.filter((one) => isLasting(one) && one.makers[0] === attempts.at(at));
-  const places = writesOf(0).map(placeOf);
-  return writesOf(-1).find((one) => places.includes(placeOf(one)))?.step.source;
+/** That of the step to change. A library may send that step, so the next likeliest step with a line stands in for it. */
+export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
+  const steps = [repair?.about, repair?.sharedStep, ...likelyDeeds(seen).map(({ step }) => step)];
+  return steps.find((step): step is TracedStep => step?.source !== undefined)?.source;
+}
+
+function likelyDeeds({ deeds, statements, effects, last, route, history, violation }: Seen): readonly Deed[] {
+  const writesOf = (at: number) => deeds.filter((one) => isLasting(one) && one.makers[0] === history.attempts.at(at));
+  // The harm often shows far from its cause, such as in the job that sends a mail.
+  const places = route.disturbance === "repeat" ? writesOf(0).map(placeOf) : [];
+  const repeated = writesOf(-1).filter((one) => places.includes(placeOf(one)));
+  const refused = statements.filter(({ step }) => step.hasFailed).map(({ step }) => step.transaction);
+  const lost = violation.harm === "twice" ? [] : statements.filter((one) => refused.includes(one.step.transaction));
+  return [
+    ...repeated,
+    ...effects.filter((one) => isAt(one, route.places.slice(0, 1))).reverse(),
+    ...lost.filter(isWrite).reverse(),
+    ...effects.toReversed(),
+    ...lost.toReversed(),
+    ...last.toReversed(),
+    ...deeds.toReversed(),
+  ];
 }

@@ -4,6 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isProved } from "../../judge/proof/route-defects.ts";
 import { levelOf } from "../../judge/trials/restored/assessment.ts";
+import { OF_WHOLE_ROUTE } from "../../judge/trials/restored/policy.ts";
 import { routeQuestions } from "../../judge/trials/restored/repeat-question.ts";
 import { recordsOfRepeat, routeNotes, routeObstacles } from "../../judge/trials/restored/route-notes.ts";
 import { maskedIn, rolesIn } from "../../judge/trials/restored/route-roles.ts";
@@ -15,7 +16,7 @@ import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
-import type { ReportedRoute } from "../reported-route.ts";
+import { type ReportedRoute, worstOf } from "../reported-route.ts";
 import { operationRows } from "./operation-rows.ts";
 
 const UNREACHED = "not tested: no journey reaches it";
@@ -93,7 +94,7 @@ function resultOf(
 ): Pick<ReportedRoute, "result" | "reason"> {
   const { route, answer, notTested, repeat } = group.restored;
   const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
-  const failure = failures.find(({ name }) => name === route);
+  const failure = worstOf(failures, route);
   const open = (reason: string) => ({ result: "inconclusive", reason }) as const;
   if (failure)
     return verdict === "fail"
@@ -103,7 +104,10 @@ function resultOf(
   if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
   const doubts = countedTrials(group).flatMap(([, found]) => (levelOf(found) === "question" ? found.differences : []));
   const asked = new Set(
-    doubts.flatMap(({ level, difference }) => (level === "question" ? siteOfDifference(difference) : [])),
+    doubts.flatMap(({ level, rule, difference }) => {
+      if (level !== "question") return [];
+      return OF_WHOLE_ROUTE.includes(rule) ? "the route" : siteOfDifference(difference);
+    }),
   );
   const hasGap = proof.some(
     ({ operation, second, missing }) => operation === group.name && [second, missing].includes("passes"),

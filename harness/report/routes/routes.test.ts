@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
+import { row, set } from "../../dev/testing/trial-sketch.ts";
 import { comparedWith, knownFileOf } from "../known.ts";
 import { reportSchema } from "../report.ts";
 import { htmlReport } from "../reporters/html/report-page.tsx";
@@ -139,18 +140,18 @@ test("a repeat that has found its key is not told to recognise retries", () => {
 });
 
 test("a race is blamed on a read only if that takes no lock", () => {
-  const after = (read: string) =>
+  const after = (read: string, more = {}) =>
     failureOf({
       ...RACE,
       statements: [
-        [0, read],
-        [1, read],
+        [0, read, more],
+        [1, read, more],
         [1, INSERT],
         [0, INSERT],
       ],
     });
   expect(after("select * from orders")?.advice?.id).toBe("guard-the-write");
-  expect(after("select * from orders for update")).not.toHaveProperty("advice");
+  expect(after("select * from orders for update", { staysOpen: true })).not.toHaveProperty("advice");
 });
 
 test("a race is blamed on the read in its transaction, and not on the read of the user before it", () => {
@@ -181,10 +182,12 @@ test("a race is not blamed on a read that has found its row, and only missed a n
 });
 
 test.each([
-  ["id = ?", "guard-the-write"],
-  ["id = ? and status = ?", undefined],
+  ["id = ?", "check and write in one step"],
+  ["id = ? and status = ?", "go on only if this statement has changed a row"],
 ])("an update where %s that changes no row gives the repair %s", (condition, repair) => {
   const [read, update] = ["select * from payments", `update payments set status = ? where ${condition}`];
+  const paid = [set("status", "open", "paid", "payments"), row("orders")];
+  const changes = { once: paid, found: [...paid, row("orders")] };
   const statements = [
     [0, read],
     [1, read],
@@ -193,7 +196,7 @@ test.each([
     [0, update, { result: "0 rows" }],
     [0, INSERT],
   ] as const;
-  expect(failureOf({ ...RACE, statements })?.advice?.id).toBe(repair);
+  expect(failureOf({ ...RACE, changes, statements })?.advice?.title).toBe(repair);
 });
 
 test("many routes that no journey reaches are one line in the short views", () => {

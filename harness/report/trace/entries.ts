@@ -2,6 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
+import type { TrialEnd } from "../../model/run/restored.ts";
 import { describe } from "../../model/target/operation.ts";
 import { faultsAround } from "../advice/faults.ts";
 import type { Case } from "./case.ts";
@@ -60,7 +61,12 @@ export function shownRequests(
   });
 }
 
-export function entriesOf(found: Case, shown: readonly Recorded[], missing: readonly Deed[]): readonly Entry[] {
+export function entriesOf(
+  found: Case,
+  shown: readonly Recorded[],
+  missing: readonly Deed[],
+  ageings: TrialEnd["ageings"] = [],
+): readonly Entry[] {
   const { history, victims } = found;
   const unitOf = ({ step }: Deed): unknown => (step.type === "call" ? step : step.transaction);
   const late = found.deeds.filter(
@@ -90,6 +96,7 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
     .slice(0, FAULTS_MAX);
   const events: Entry[] = [
     ...faults.map((fault): Entry => ({ type: "fault", at: momentOf(fault, deeds), fault })),
+    ...ageings.map((one): Entry => ({ type: "ageing", ...one })),
     ...shown.map((request): Entry => ({ type: "request", at: request.invokedAt, request })),
     ...deeds.map((deed): Entry => ({ type: "deed", at: deed.step.at, deed })),
     ...shown.map((request): Entry => ({ type: "response", at: request.completedAt, request })),

@@ -2,6 +2,7 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import type { TrialEnd } from "../../model/run/restored.ts";
 import { curlOf } from "../failures/curl.ts";
 import { shownAttempt } from "../failures/shown-attempt.ts";
 import type { ReportedViolation } from "../report.ts";
@@ -11,12 +12,13 @@ import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
 import { deedsOf } from "./deeds.ts";
 import { entriesOf, shownRequests } from "./entries.ts";
 import { foldedIn } from "./folding.ts";
+import { foldedAroundHarm } from "./harm-window.ts";
 import { keyLayerIn } from "./key-layer.ts";
 import { castOf, type Letters } from "./labels.ts";
 import { processStepsIn } from "./process-steps.ts";
 import { recordedDeedsOf, withTies } from "./recorded-steps.ts";
 import { remarksOn } from "./remarks.ts";
-import { rowOf } from "./row-words.ts";
+import { ageingWords, rowOf } from "./row-words.ts";
 import {
   belongsTo,
   type Deed,
@@ -40,18 +42,38 @@ export interface Experiment {
   readonly trials: readonly History[];
 }
 
+/** For the trial of a journey. `notes`: what its repair points out. */
+export interface Diagnosis {
+  readonly notes: readonly Remark[];
+  readonly end: Pick<TrialEnd, "ageings" | "agedMs">;
+}
+
 /** Null: the violation names no request. */
-export function traceOf(history: History, violation: ReportedViolation, experiment?: Experiment): ReportedTrace | null {
+export function traceOf(
+  history: History,
+  violation: ReportedViolation,
+  given?: Experiment | Diagnosis,
+): ReportedTrace | null {
+  const [experiment, diagnosis] = given && "notes" in given ? [undefined, given] : [given, undefined];
   const found = caseOf(history, violation, experiment);
   if (found.requests.length === 0) return null;
-  const { remarks, missing } = remarksOn(found);
+  const { remarks: own, missing } = remarksOn(found);
+  const remarks = [...own, ...(diagnosis?.notes ?? [])];
   const subjects = subjectsOf(remarks);
   const shown = shownRequests(found, subjects);
-  const entries = entriesOf(found, shown, missing);
+  const { ageings, agedMs } = diagnosis?.end ?? {};
+  const entries = entriesOf(found, shown, missing, ageings);
+  const folded = (violation.route ? foldedAroundHarm : foldedIn)(entries, subjects, found);
   return {
     labels: labelsOf(found, shown),
-    rows: rowsOf(found, shown, entries, remarks, foldedIn(entries, subjects, found)),
-    omissions: [...omissionsOf(found, shown), ...cutOff(found, remarks, entries), ...untied(found, remarks, entries)],
+    rows: rowsOf(found, shown, entries, remarks, folded),
+    omissions: [
+      ...omissionsOf(found, shown),
+      ...cutOff(found, remarks, entries),
+      ...untied(found, remarks, entries),
+      // An older history does not say when.
+      ...(agedMs && !ageings ? [`In this trial, ${ageingWords(agedMs)}.`] : []),
+    ],
     ...(history.run.outlivesRun && {
       curl: [...new Set(shown.map(({ attempt }) => curlOf(shownAttempt(attempt, history), history.run)))],
     }),

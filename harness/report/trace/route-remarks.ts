@@ -3,48 +3,40 @@ import type { TracedStatement } from "../../model/run/trace.ts";
 import type { FailedRoute } from "../reported-route.ts";
 import type { Case } from "./case.ts";
 import { hasSameValues, isSameStep, leftByFailure, repeatedCall, wrongSteps } from "./keyless-remarks.ts";
-import { staleReads } from "./stale-reads.ts";
 import {
   type Deed,
   isAt,
   isCall,
   isLasting,
   isSameActor,
+  isSql,
   isStatement,
   mark,
-  note,
   placeOf,
   type Remark,
 } from "./timeline.ts";
+import { outsideWrites } from "./transaction-notes.ts";
 
-/** Of many reads, the record does not show which one is the check. */
-const STALE_READS_MAX = 2;
-
+/** The repair adds a note on the step to change. */
 export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[] {
-  const stale = route.disturbance === "race" || route.disturbance === "order" ? staleReads(found.own) : [];
-  return [
-    ...marksOf(found, route),
-    ...(route.disturbance === "fault" && found.violation.harm !== "twice" ? leftByFailure(found) : []),
-    ...stale
-      .slice(0, STALE_READS_MAX)
-      .map(({ read, missed }) =>
-        note(
-          read.step,
-          (stepOf) => `this reads without a lock, before the write of ${stepOf(missed.step)} is committed`,
-        ),
-      ),
-  ];
+  const isLeft = route.disturbance === "fault" && found.violation.harm !== "twice";
+  const outside = outsideWrites(found, (write) => isSql(write) && isAt(write, route.places));
+  return [...marksOf(found, route), ...(isLeft ? leftByFailure(found) : []), ...outside];
 }
 
-function marksOf(found: Case, { places, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
+function marksOf(found: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
   const { kind } = found.violation;
-  const steps = wrongSteps(found).filter(
+  const there = wrongSteps(found).filter(
     (one) => isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
   );
+  const ofColumn = there.filter((one) => isStatement(one) && one.step.text.split(/\W+/).includes(column ?? " "));
+  const steps = ofColumn.length > 0 ? ofColumn : there;
   const redone = kind === "extra-effect" ? redoneAfterError(found.own, places.slice(0, 1)) : undefined;
   if (redone) return [mark(redone.step, () => "the request has committed this transaction before its error too")];
   const [last, response] = [steps.at(-1), found.victims.at(-1)];
-  if (kind === "missing-effect") return [];
+  const success = found.victims.find(({ outcome }) => outcome.kind === "responded" && outcome.status < 400);
+  if (kind === "missing-effect" || (kind === "wrong-final-state" && last === undefined))
+    return success ? [mark(success, () => `a success, although the work in ${places[0]} is not done`)] : [];
   if (kind !== "extra-effect" && kind !== "wrong-final-state")
     return response ? [mark(response, () => "the last response that the client gets")] : [];
   if (last === undefined) return [];
@@ -56,7 +48,8 @@ function marksOf(found: Case, { places, disturbance, isOfNewRows }: FailedRoute)
     return [
       mark(
         last.step,
-        () => `the last ${isCall(last) ? "call to" : isOfNewRows ? "insert into" : "write to"} ${places[0]}`,
+        () =>
+          `the last ${isCall(last) ? "call to" : isOfNewRows ? "insert into" : "write to"} ${places[0]}${ofColumn.length > 0 ? `.${column}` : ""}`,
       ),
     ];
   if (isCall(first) && isCall(last)) return repeatedCall(first.step, last.step);

@@ -1,6 +1,7 @@
 /** The words of one row of a trace. */
 
 import { counted } from "../../core/counted.ts";
+import { spanText } from "../../core/span-text.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import { movesMoney, type OutboundResult } from "../../model/run/outbound.ts";
@@ -32,6 +33,8 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
       const steps = cast.deeds.map(({ step }) => step).filter(({ endedAt }) => (endedAt ?? 0) >= entry.fault.from);
       return { kind: "fault", by: "", text: faultWords(entry.fault, steps, workerIn(cast.history)) };
     }
+    case "ageing":
+      return { kind: "fault", by: "time", text: ageingWords(entry.ms) };
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };
     case "missing": {
@@ -50,6 +53,10 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
         ...(entry.deed.step.source && { source: [...entry.deed.step.source] }),
       };
   }
+}
+
+export function ageingWords(ms: number): string {
+  return `Idemproof makes the stored times ${spanText(ms)} older, so that leases and delays run out`;
 }
 
 function requestWords(

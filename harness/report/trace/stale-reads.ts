@@ -10,7 +10,7 @@ export interface StaleRead {
 }
 
 /** Its one row stands for many, so a new row can change it. */
-const OF_MANY_ROWS = /\b(count|sum|max|min|exists) ?\(|\border by\b/;
+const OF_MANY_ROWS = /\b(count|sum|max|min|exists) ?\(|\border by\b|\bfrom \(select\b/;
 
 /** A read that has found its one row rarely cares about a new row. It counts only if no other read explains the race. */
 export function staleReads(deeds: readonly Deed[]): readonly StaleRead[] {
@@ -25,7 +25,7 @@ export function staleReads(deeds: readonly Deed[]): readonly StaleRead[] {
 }
 
 export function isIncrement({ step }: Deed<TracedStatement>): boolean {
-  return /\bset (\w+) ?= ?\1 ?[+-]/.test(step.text);
+  return /(?:\bset|,) (\w+) ?= ?(?:\(|coalesce\()*(?:\w+\.)?\1\b(?:, ?\S+\))? ?[+-]/.test(step.text);
 }
 
 /** Only of an actor that took no lock, and whose later writes were not stopped by a condition. */

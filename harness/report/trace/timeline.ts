@@ -20,6 +20,7 @@ export type Entry = { readonly at: number } & (
   | { readonly type: "request" | "response"; readonly request: Recorded }
   | { readonly type: "deed" | "missing"; readonly deed: Deed }
   | { readonly type: "fault" | "healed"; readonly fault: FaultWindow }
+  | { readonly type: "ageing"; readonly ms: number }
 );
 
 /** What a remark can be about. A request stands for its response. */
@@ -47,6 +48,14 @@ export function note(about: Subject, words: Words): Remark {
 
 export function isStatement(deed: Deed): deed is Deed<TracedStatement> {
   return deed.step.type === "statement";
+}
+
+/** False for a command of Redis. */
+export function isSql({ step }: Deed): boolean {
+  return (
+    step.type === "statement" &&
+    /^\(?(select|with|insert|update|delete|merge|replace|call|begin|commit|rollback)\b/.test(step.text)
+  );
 }
 
 export function isCall(deed: Deed): deed is Deed<TracedCall> {

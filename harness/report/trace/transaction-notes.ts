@@ -16,10 +16,10 @@ export function openBeside({ own }: Case, write: Deed<TracedStatement>): Deed | 
 }
 
 /** Between `begin` and `rollback`, such a write looks as if it were undone. */
-export function outsideWrites(found: Case): readonly Remark[] {
+export function outsideWrites(found: Case, matters: (write: Deed) => boolean = () => true): readonly Remark[] {
   const remarks = found.own
     .filter(isStatement)
-    .filter(isLasting)
+    .filter((one) => isLasting(one) && matters(one))
     .flatMap((write) => {
       const begin = openBeside(found, write);
       if (begin === undefined) return [];

@@ -6,7 +6,7 @@ import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../
 import { gapsIn } from "../../../model/run/watch-gaps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { keyQuestion } from "../../evidence/calls/key-question.ts";
-import { routeQuestions } from "../restored/repeat-question.ts";
+import { callQuestions, routeQuestions } from "../restored/repeat-question.ts";
 import { routeFootprints, routeObstacles } from "../restored/route-notes.ts";
 import { routeTallies } from "../restored/route-tallies.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
@@ -51,7 +51,11 @@ export function relatedTables(given: readonly RelatedGroup[]): WatchedTables {
       ({ operation, name }) => `${operation} ${name}`,
     ).values(),
   ];
-  const warnings = [...groups.flatMap(keyQuestions), ...routes.flatMap(routeQuestions)];
+  const warnings = [
+    ...groups.flatMap(keyQuestions),
+    ...routes.flatMap(routeQuestions),
+    ...routes.flatMap(callQuestions),
+  ];
   return { tables, footprints: distinct.map(([first]) => first), omitted, gaps: gapsIn(groups), warnings, blindSpots };
 }
 

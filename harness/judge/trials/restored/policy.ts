@@ -4,6 +4,8 @@
  */
 import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
+import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
+import { doubtAboutCall } from "./roles/calls.ts";
 import { likenessOf } from "./roles/likeness.ts";
 import { hasClearQuantity, mayHaveQuantity } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
@@ -153,6 +155,26 @@ export const POLICY: readonly Rule<Case>[] = [
     applies: ({ trial }) => trial.end.healedBy !== undefined,
   },
   {
+    id: "unclear-call",
+    level: "question",
+    when: "An extra call may be a verification or a notice of an error",
+    applies: (found) => isCall(found) && found.likeness !== undefined,
+  },
+  {
+    id: "installer",
+    level: "question",
+    when: "The route is named as an installer, makes an account, and refuses its repeat",
+    because: "it runs only once, on an empty database",
+    applies: isInstaller,
+  },
+  {
+    id: "copied-session",
+    level: "question",
+    when: "In a history of an earlier release, two sign-ups both succeed, and one after another the second gets 401, 403, or 419",
+    because: "only the copied session causes the refusal",
+    applies: hasCopiedSession,
+  },
+  {
     id: "key-unproved",
     level: "question",
     when: "A record of keys differs, and no repeat could be tried",
@@ -187,6 +209,9 @@ export const POLICY: readonly Rule<Case>[] = [
 /** These were notes when older histories were recorded, so their trials got no second play. */
 export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record"];
 
+/** Their question is about the route, and not about a table. */
+export const OF_WHOLE_ROUTE = ["installer", "copied-session"];
+
 export function weightOf(difference: StateDifference, comparison: Comparison): Weight {
   const found = caseOf(difference, comparison);
   const { level, rule, because = found.likeness } = decided(POLICY, found);
@@ -202,8 +227,8 @@ export function decided<Found>(rules: readonly Rule<Found>[], found: Found): Wei
 function caseOf(difference: StateDifference, comparison: Comparison): Case {
   const { group, trial } = comparison;
   const isOnce = promisesOnce(group) || trial.sent.some((member) => member in group.restored.onceBy);
-  const [role, likeness] = [roleOf(group, difference, isOnce), likenessOf(difference, comparison)];
-  return { ...comparison, difference, isOnce, role, likeness };
+  const likeness = doubtAboutCall(group, difference) ?? likenessOf(difference, comparison);
+  return { ...comparison, difference, isOnce, role: roleOf(group, difference, isOnce), likeness };
 }
 
 /** Each such difference gets a rule of its own, so it does not hide a reversal. */

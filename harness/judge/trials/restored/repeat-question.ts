@@ -6,16 +6,20 @@ import { differenceInWords, type StateDifference, siteOfDifference } from "../..
 import { isWrong } from "./assessment.ts";
 import { isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
+import { doubtAboutCall } from "./roles/calls.ts";
 import { movesAmount, quantitiesIn } from "./roles/quantities.ts";
+import { amountIn, byHarm } from "./roles/rank.ts";
 import { isRecord, promisesOnce } from "./roles/roles.ts";
-import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
+import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
 
 export function questionedRepeat(group: RestoredGroup): StateDifference | undefined {
   const { restored, rules } = group;
-  if (restored.repeat?.effect !== "runs-again" || promisesOnce(group) || restored.answer) return undefined;
+  if (!isUnanswered(group)) return undefined;
   if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
     return undefined;
-  const again = writesOfRepeat(group).filter((one) => !isListedIn(rules.ignore, one) && !isRecord(group, one));
+  const again = byHarm(group, writesOfRepeat(group)).filter(
+    (one) => !isListedIn(rules.ignore, one) && !isRecord(group, one) && !doubtAboutCall(group, one),
+  );
   const isNewRow = ({ side, change }: StateDifference): boolean => side === "extra" && change.kind === "insert";
   return (
     again.find((one) => one.change.kind === "call" || (one.side === "other" && movesAmount(group, one))) ??
@@ -31,10 +35,25 @@ export function routeQuestions(group: RestoredGroup): readonly Question[] {
     { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
   ];
   const code = restored.source ? ` (${sourceText(restored.source)})` : "";
-  const [quantity] = again.side === "extra" && movesAmount(group, again) ? quantitiesIn(group, again.change) : [];
+  const hasAmount = again.side === "extra" && movesAmount(group, again);
+  const quantity = hasAmount ? (amountIn(group, again) ?? quantitiesIn(group, again.change)[0]) : undefined;
   const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
   const repeat = restored.hasFormToken ? "a double click on" : "a repeat of";
   const message = `${repeat} ${restored.route} runs again: ${differenceInWords(again)}${amount}${code}`;
   const column = again.side === "other" && siteOfDifference(again);
   return [{ name: restored.route, ...(column && { column }), harms: ["twice"], message, choices }];
+}
+
+/** Many routes may make one such call. Their questions have its name, so they become one. */
+export function callQuestions(group: RestoredGroup): readonly Question[] {
+  return (isUnanswered(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
+    const doubt = doubtAboutCall(group, one);
+    if (doubt === undefined || isListedIn(group.rules.ignore, one)) return [];
+    const message = `after a repeat of ${group.restored.route}, ${differenceInWords(one)}: ${doubt}`;
+    return { name: one.change.place, harms: ["twice"], message, choices: choicesAt(group, one) };
+  });
+}
+
+function isUnanswered(group: RestoredGroup): boolean {
+  return group.restored.repeat?.effect === "runs-again" && !promisesOnce(group) && !group.restored.answer;
 }

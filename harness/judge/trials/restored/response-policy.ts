@@ -3,6 +3,7 @@ import { differencesBetween } from "../../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
 import type { Rule } from "./policy.ts";
+import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
 import { saysFailed } from "./signs.ts";
@@ -58,6 +59,12 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: 'A request gets a 5xx without a fault, and the state is right. It is not the plain repeat of a request that promises "once"',
     applies: ({ kind, trial, group }) => kind === "server-error" && !(trial.kind === "repeat" && promisesOnce(group)),
+  },
+  {
+    id: "asked-route",
+    level: "note",
+    when: "The state is wrong too, and the rule `installer` or `copied-session` asks about it",
+    applies: (found) => found.differences.length > 0 && (isInstaller(found) || hasCopiedSession(found)),
   },
   { id: "response", level: "failure", when: "Any other response", applies: () => true },
 ];

@@ -11,7 +11,7 @@ import type { RouteAnswer } from "../../../model/target/journeys.ts";
 import { WEIGHTS } from "../../ledger/harm.ts";
 import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
-import { FORMER_NOTES } from "./policy.ts";
+import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
 
 const known = new WeakMap<RestoredGroup, ReadonlyMap<RestoredTrial, Assessment>>();
 
@@ -82,18 +82,26 @@ function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment
 }
 
 function tallyOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment, weighed: WeighedDifference): Tally {
-  const [{ difference, level }, { clean }] = [weighed, found];
+  const [{ difference, level, rule, because }, { clean }] = [weighed, found];
+  const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
   // Beside a sequence that did nothing, what is there is a part of one execution.
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
   return {
     source: difference.change.kind === "call" ? "call" : "table",
-    site: siteOfDifference(difference),
+    site: isOfRoute ? group.restored.route : siteOfDifference(difference),
     ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
     isProof: level === "failure",
     isMain: false,
     amounts: { ...amountsOf(difference, found), sent: wordsOf(trial, found), after: clean.words },
-    choices: choicesAt(group, difference),
+    choices: isOfRoute ? routeChoices(group, because) : choicesAt(group, difference),
   };
+}
+
+function routeChoices(group: RestoredGroup, because: string | undefined): Question["choices"] {
+  return [
+    { when: "if that must not happen", line: routeLineOf(group, "once") },
+    { when: `if ${because}`, line: routeLineOf(group, "untested") },
+  ];
 }
 
 /** What happened, with the final repeat if that has done the harm. */

@@ -2,23 +2,23 @@
 
 import type { Proof } from "../../../model/run/invariant.ts";
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
-import { type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
+import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { repeatInWords } from "../../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
-import { isSurplus } from "./differences.ts";
-import { rankOf } from "./roles/rank.ts";
+import { byHarm } from "./roles/rank.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
-/** `wrong`: the differences that fail it, the most telling one first. `kept`: where a try that did no work has written. */
-export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Harm) {
+/** `wrong`: the differences that fail it, the worst first. `kept`: where a try that did no work has written. */
+export function factsOfFailure(group: RestoredGroup, trial: RestoredTrial, found: Assessment) {
   const { clean, differences } = found;
   const response = found.response?.level === "failure" ? found.response : null;
-  const [worst, ...others] = differences
-    .flatMap(({ level, difference }) => (level === "failure" ? difference : []))
-    .sort((one, other) => isBeside(harm, one) - isBeside(harm, other) || rankOf(one) - rankOf(other));
+  const [worst, ...others] = byHarm(
+    group,
+    differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
+  );
   const state = worst && amountsOf(worst, found);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
   const { withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
@@ -30,14 +30,15 @@ export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Ha
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
     withoutHolding && `Without holding, it happened in ${withoutHolding.failed} of ${withoutHolding.tries} tries`,
-    needsTwoReplicas && "It was right on one replica. If you never run two processes, write `start.replicas: 1`",
+    // A held request may block its whole process, so one replica proves nothing about a race.
+    needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",
   ].flatMap((text) => text || []);
   const got = [response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
 }
 
 export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: Assessment, harm: Harm): Proof {
-  const { wrong, response, state, got, details } = factsOfFailure(trial, found, harm);
+  const { wrong, response, state, got, details } = factsOfFailure(group, trial, found);
   const [worst] = wrong;
   const sentences = [
     `after ${wordsOf(trial, found)}, ${got}`,
@@ -65,9 +66,4 @@ export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): rea
   return [
     `The snapshot says "${repeatInWords(wasSafe)}", and now a repeat runs again. If you intend that, add \`${routeLineOf(group, "allowed")}\``,
   ];
-}
-
-/** 1: it does not show the harm itself. */
-function isBeside(harm: Harm, difference: StateDifference): number {
-  return Number(harm === "twice" && !isSurplus(difference));
 }

@@ -9,7 +9,7 @@ import {
 import { SUM_TOLERANCE } from "../../../model/run/tolerances.ts";
 import { cleanOf, writesOfRepeat, writesOnce } from "./right-ends.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
-import { countsTries, isInbox } from "./roles/roles.ts";
+import { countsTries, isInbox, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
 const FAILED =
@@ -87,11 +87,15 @@ export function mayBeLostOrRepeated({ group, trial, difference }: Found): "repea
 }
 
 /** A log gets a row from each try, and a count of tries moves by one. */
-export function isWrongQuantity({ group, difference }: Found): boolean {
+export function isWrongQuantity({ group, trial, difference }: Found): boolean {
   const { change, side, column = "" } = difference;
   const isAt = (one: { readonly place: string }): boolean => one.place === change.place;
   const isGuarded = writesOnce(group).some(isAt) && !writesOfRepeat(group).some((one) => isAt(one.change));
-  if (side === "extra") return change.kind === "insert" && isGuarded && hasClearQuantity(group, difference);
+  // After a fault, a log may describe the work twice. The amounts inside its document book nothing.
+  const isDescribed =
+    trial.fault && !promisesOnce(group) && quantitiesIn(group, change).every((one) => one.includes("/"));
+  if (side === "extra")
+    return change.kind === "insert" && isGuarded && !isDescribed && hasClearQuantity(group, difference);
   if (change.expires || !isOtherNumber(group, difference)) return false;
   return writesOnce(group).some(
     (one) =>

@@ -22,7 +22,7 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
   const { route } = cause.lead;
   if (route) {
-    const others = (cause.operations ?? []).filter((name) => name !== route.name);
+    const others = (cause.operations ?? []).flatMap((name) => (name === route.name ? [] : withOwnLine(cause, name)));
     const plays = cause.recipe ? ` (${cause.recipe.failed} of ${cause.recipe.tries} plays)` : "";
     return [
       ["trigger", `${route.trial}${plays}`],
@@ -37,6 +37,13 @@ function occasionLines(cause: ToldCause): readonly Line[] {
     ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
   ];
+}
+
+/** Two routes may reach one defect through their own lines. */
+function withOwnLine(cause: ToldCause, name: string): string {
+  const own = cause.others.find(({ route }) => route?.name === name && route.source)?.route?.source;
+  const [text, ofLead] = [own, sourceOf(cause)].map((source) => source && sourceText(source.slice(0, 2)));
+  return text === undefined || text === ofLead ? name : `${name} (${text})`;
 }
 
 /** For a failure of a journey. They have all that its message says. */

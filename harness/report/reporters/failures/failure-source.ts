@@ -7,8 +7,8 @@ export function sourceOf({ recipe, lead }: ToldCause): Source | undefined {
   const { advice, route, trace } = recipe?.failure ?? lead;
   const steps = trace?.rows.filter(({ kind }) => kind === "statement" || kind === "call") ?? [];
   return (
-    advice?.source ??
     route?.source ??
+    advice?.source ??
     (steps.find(({ mark }) => mark) ?? steps.find(({ notes, source }) => notes && source))?.source
   );
 }

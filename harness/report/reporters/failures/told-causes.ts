@@ -4,7 +4,7 @@ import { blockedText } from "../../../core/span-text.ts";
 import { HARMS, type Harm } from "../../../model/target/harm.ts";
 import { isJoined } from "../../parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
-import { routeHeadline } from "../../reported-route.ts";
+import { routeHeadline, severityOf } from "../../reported-route.ts";
 import { keylessWords } from "./keyless-words.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
@@ -34,7 +34,11 @@ export function toldCauses(report: Report): readonly ToldCause[] {
         .sort((one, other) => Number(one.lead.harm === undefined) - Number(other.lead.harm === undefined))
     : causesOf(report);
   const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
-  return told.sort((one, other) => rankOf(one) - rankOf(other));
+  // The causes of several parts or shards are not in one order yet.
+  const harmOf = ({ lead: { route } }: ToldCause): number => (route ? severityOf(route) : 0);
+  const byHarm = (one: ToldCause, other: ToldCause): number =>
+    one.lead.route && other.lead.route ? harmOf(one) - harmOf(other) : 0;
+  return told.sort((one, other) => rankOf(one) - rankOf(other) || byHarm(one, other));
 }
 
 function causesOf(report: Report): ToldCause[] {

@@ -47,11 +47,11 @@ export function rowGroups({ rows }: ReportedTrace): readonly (NumberedRow | Numb
 
 /** What a row shows in the column of its maker. */
 export function makerOf({ kind, by }: TraceRow): string {
-  return kind === "fault" || kind === "missing" ? kind : by;
+  return kind === "fault" || kind === "missing" ? by || kind : by;
 }
 
 export function foldText(rows: readonly NumberedRow[]): string {
-  return `${counted(rows.length, "more statement")}`;
+  return counted(rows.length, rows.every(({ kind }) => kind === "statement") ? "more statement" : "more step");
 }
 
 export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly string[] {

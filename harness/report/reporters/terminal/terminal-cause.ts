@@ -1,5 +1,6 @@
 /** One cause of a failure for the terminal: its headline, its recipe, its trace, its repair, and the commands that repeat it. */
 import { escaped } from "../../../core/escaped.ts";
+import { lineText } from "../../../core/source-line.ts";
 import { variableOf } from "../../failures/curl.ts";
 import type { Story } from "../../failures/story.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
@@ -67,7 +68,8 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
 
 export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
   const { id, scenario } = cause.lead;
-  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}: ${id} in ${scenario}`;
+  const [line] = cause.lead.route?.source ?? [];
+  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}${line ? ` at ${lineText(line)}` : ""}: ${id} in ${scenario}`;
 }
 
 export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {

@@ -19,15 +19,14 @@ export async function conditionsOf(
   const [step] = plan.steps;
   if (step?.do === "overtake" && step.pauseMs !== undefined) return {};
   const isHeld = step?.do === "overtake" && step.members.length > 1 && !plan.expects && !isInJob(plan);
-  const spansReplicas =
-    plays.replicas > 1 && (isHeld ? !step.isAfter : plan.kind === "repeat" && plan.steps.length > 1);
+  const spansReplicas = plays.replicas > 1 && plan.kind === "repeat" && plan.steps.length > 1;
   const ofReplicas =
     spansReplicas && (await isRightOnOne(plan, plays, fails)) ? { needsTwoReplicas: true as const } : {};
   if (!isHeld || plays.restoring.restarts) return ofReplicas;
   const burst = { ...plan, ...trialOf("at-once", [{ do: "deliver", members: step.members }]) };
   let failed = 0;
   for (let round = 0; round < BURSTS; round += 1) if (await fails(burst)) failed += 1;
-  return { ...ofReplicas, withoutHolding: { failed, tries: BURSTS } };
+  return { withoutHolding: { failed, tries: BURSTS } };
 }
 
 async function isRightOnOne(plan: TrialPlan, plays: CleanPlays, fails: Fails): Promise<boolean> {

@@ -56,7 +56,8 @@ test("the delayed job of an earlier request is not blamed on a trial", async () 
   const { stdout, stderr } = await idemproof([...RUN, "--route", "/payments", "--route", "/archive"], { directory });
   expect(stdout, stderr).toContain("FAIL");
   expect(await routesIn(directory), stdout).toEqual({
-    "POST /payments": "a missing row in payments after a database error",
+    "POST /payments":
+      "the user got a success, but the payment was not stored after a database error (0 new rows in payments, not 1)",
     "POST /archive": "but it adds a row to events",
   });
 }, 180_000);
@@ -67,5 +68,5 @@ test("an interrupted journey keeps its failures", async () => {
   child.stderr.on("data", (text) => String(text).includes("failed: POST /payments") && child.kill("SIGINT"));
   await once(child, "close");
   await idemproof(["check", "out/history.ndjson", "--report-dir", "out"], { directory });
-  expect((await routesIn(directory))["POST /payments"]).toContain("a missing row in payments");
+  expect((await routesIn(directory))["POST /payments"]).toContain("the payment was not stored");
 });

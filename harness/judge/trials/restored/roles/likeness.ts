@@ -112,8 +112,9 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   const { onceBy, unread, varying, repeat } = group.restored;
   const isOtherText = side === "other" && [difference.found, difference.due].every((one) => one?.startsWith("["));
   const isOfNewRow = change.kind === "insert" && (side !== "other" || isOtherText);
-  if (!trial.fault || !isOfNewRow || group.name in onceBy || namedAmountsIn(change, varying).length > 0)
-    return undefined;
+  // A log describes the work in a document, with its amounts.
+  const amounts = namedAmountsIn(change, varying).filter((one) => !(one.includes("/") && mayBeLog(change.place)));
+  if (!trial.fault || !isOfNewRow || group.name in onceBy || amounts.length > 0) return undefined;
   const others = clean.end.changes.filter(({ place }) => place !== change.place);
   if (!others.some(({ place }) => trial.end.changes.some((one) => one.place === place))) return undefined;
   if (isOtherText) return "a new row has another text";

@@ -46,7 +46,7 @@ export function isNamedAsRecord(place: string): boolean {
 
 /** Such as `events`, which is a log in some services and the effect in others. */
 export function mayBeLog(place: string): boolean {
-  return senseOfTable(place) === "maybe-log";
+  return senseOfTable(place) === "maybe-log" || /timelines?$/i.test(place);
 }
 
 /** The columns of a change with a number that is not named as an id, a code, or a count of tries. */

@@ -51,6 +51,12 @@ export function quantitiesIn(group: RestoredGroup, change: StateChange): readonl
   );
 }
 
+/** The field of a call that is named as an amount. A call rightly repeats a number that its request also stores. */
+export function amountOfCall({ cells }: StateChange): string | undefined {
+  const isAmount = (field: string) => isNamedAsQuantity(field) && isNumeric(cells[field]) && Number(cells[field]) !== 0;
+  return Object.keys(cells).find(isAmount);
+}
+
 /** Its two values are numbers, and the schema does not call them ids. */
 export function isOtherNumber({ restored }: RestoredGroup, difference: StateDifference): boolean {
   if (difference.side !== "other" || !isNumeric(difference.found) || !isNumeric(difference.due)) return false;

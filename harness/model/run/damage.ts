@@ -1,0 +1,14 @@
+/** What a failed trial of a journey has damaged. It ranks failures, and never decides whether a trial fails. */
+
+/** The worst first. */
+export const DAMAGES = [
+  "wrong-amount",
+  "undone-state",
+  "row-with-amount",
+  "wrong-call",
+  "foreign-data",
+  "lost-write",
+  "other",
+] as const;
+
+export type Damage = (typeof DAMAGES)[number];

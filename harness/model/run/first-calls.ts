@@ -1,0 +1,13 @@
+/** A call that comes before a request looks at its data cannot depend on that data. It is often a verification. */
+import type { StateChange } from "./state-changes.ts";
+import { baseNameOf } from "./writes.ts";
+
+/** A call with its place, or a statement with its tables. */
+export type RequestStep = { readonly call: string } | { readonly tables: readonly string[] };
+
+/** The places that the request calls before it uses a table that it changes. Empty if no such statement is seen. */
+export function firstCallsIn(steps: readonly RequestStep[], changes: readonly StateChange[]): readonly string[] {
+  const changed = changes.map(({ place }) => baseNameOf(place));
+  const work = steps.findIndex((step) => "tables" in step && step.tables.some((table) => changed.includes(table)));
+  return [...new Set(steps.slice(0, Math.max(0, work)).flatMap((step) => ("call" in step ? step.call : [])))];
+}

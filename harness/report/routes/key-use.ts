@@ -1,0 +1,23 @@
+/** How the last request of a trial differs from the one that first used its key. */
+import { olderMemberFacts } from "../../model/run/older-files.ts";
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+
+export type KeyUse =
+  | { readonly by: "payload"; readonly field: string }
+  | { readonly by: "user" }
+  /** The same route with another id in its path, which may belong to another user too. */
+  | { readonly by: "object" }
+  | { readonly by: "route"; readonly route: string };
+
+/** Undefined: the trial tries no other use of a key. */
+export function keyUseIn({ restored }: RestoredGroup, { kind, sent }: RestoredTrial): KeyUse | undefined {
+  const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
+  if (kind !== "variation" || member === undefined) return undefined;
+  const { otherField: field } = restored.requests?.[member] ?? olderMemberFacts(member);
+  if (field !== undefined) return { by: "payload", field };
+  const [, owner] = member.split(" with the key of ");
+  if (owner === undefined) return { by: "user" };
+  const { route } = olderMemberFacts(owner);
+  if (route !== restored.route) return { by: "route", route };
+  return { by: route.includes("/:id") ? "object" : "user" };
+}

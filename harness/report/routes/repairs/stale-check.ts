@@ -1,0 +1,68 @@
+/** Chooses, among the stale reads of a race, the one on which its request has decided. */
+import { writesOnce } from "../../../judge/trials/restored/right-ends.ts";
+import { isRecord } from "../../../judge/trials/restored/roles/roles.ts";
+import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { isIncrement, type StaleRead, staleReads } from "../../trace/stale-reads.ts";
+import { isAt, isLasting, isSameActor, rowsOf } from "../../trace/timeline.ts";
+import type { Seen, Statement } from "./seen.ts";
+
+export interface StaleCheck extends StaleRead {
+  /**
+   * `overwrite`: the request writes back what it has read. `absence`: it finds no row, and inserts one. `sum`: it
+   * counts or adds up rows. `state`: it checks one row. `other`: none of these is certain.
+   */
+  readonly kind: "overwrite" | "absence" | "sum" | "state" | "other";
+  /** The later write of the same request to that table. */
+  readonly write: Statement | undefined;
+}
+
+/** A trace leaves out a long list of columns, and then only the subquery shows a count. */
+const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by\b/;
+
+export function staleCheckIn(seen: Seen): StaleCheck | undefined {
+  const { plan } = seen.trial;
+  const isLimit = plan !== undefined && isRaceForLimit(plan);
+  const all = staleReads(seen.deeds).map((one) => checkOf(seen, one, isLimit));
+  const order = isLimit ? ["overwrite", "sum", "state"] : ["overwrite", "absence", "state", "sum"];
+  const [best = []] = order.map((kind) => all.filter((one) => one.kind === kind)).filter((some) => some.length > 0);
+  if (best.length > 0) return likeliest(best);
+  const written = all.filter(({ write }) => write !== undefined);
+  const rest = written.length > 0 ? written : all;
+  return new Set(rest.map(({ read }) => read.step.text)).size === 1 ? likeliest(rest) : undefined;
+}
+
+function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: boolean): StaleCheck {
+  const { read, missed } = stale;
+  const own = statements.filter(
+    (one) => isLasting(one) && isSameActor(one, read) && one.step.at > read.step.at && isAt(one, read.step.reads),
+  );
+  const isWrong = (side: string): boolean => wrong.some((one) => one.side === side && isAt(missed, [one.change.place]));
+  const isOfEffect = writesOnce(group).some(
+    (change) => isAt(missed, [change.place]) && !isRecord(group, { change, side: "extra" }),
+  );
+  const update = own.find((one) => !one.step.text.startsWith("insert") && isAt(one, missed.step.writes));
+  const isSet = update !== undefined && !isIncrement(update) && Boolean(rowsOf(read.step) ?? 1);
+  const [worst] = wrong;
+  const isOverwritten = isSet && worst?.side === "other" && update.step.writes.includes(baseNameOf(worst.change.place));
+  const isInserted = missed.step.text.startsWith("insert");
+  const found = { ...stale, write: update ?? own[0] };
+  if (isOverwritten) return { ...found, kind: "overwrite" };
+  // A service may also count the rows that it gets.
+  const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
+  if (isInserted && isWrong("extra") && isCount) return { ...found, kind: "sum" };
+  if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...found, kind: "absence" };
+  if (isSet && (isOfEffect || isWrong("other"))) return { ...found, kind: "state" };
+  return { ...found, kind: "other" };
+}
+
+/** A check is seldom sorted or joined. Of equal reads, the one in the transaction of the write counts. */
+function likeliest(checks: readonly StaleCheck[]): StaleCheck | undefined {
+  const costOf = ({ kind, read: { step }, write }: StaleCheck): number =>
+    8 * Number(kind === "sum" && !AGGREGATE.test(step.text)) +
+    4 * Number(step.transaction !== write?.step.transaction) +
+    (kind === "absence" || kind === "sum"
+      ? 2 * Number(/\border by\b/.test(step.text)) + Number(step.reads.length > 1)
+      : 0);
+  return checks.toSorted((one, other) => costOf(one) - costOf(other))[0];
+}
