@@ -35,7 +35,7 @@ export async function saveSnapshots(
   for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
     const path = resolve(directory, snapshotNameOf(name, journey));
     const own = groups.filter(({ restored }) => restored.journey === name);
-    const seen = [...grouped(own, ({ restored }) => plainRoute(restored.route)).values()].map(seenRouteOf);
+    const seen = [...grouped(own, (one) => lineOf(one, journey))].map(([line, ways]) => seenRouteOf(line, ways));
     const old = snapshotTextAt(path);
     // A part of the routes would leave out some logs of a snapshot that has had notes for them.
     const isWhole = own.length > 0 && (extent !== "some" || Object.keys(journey.saved ?? {}).length === 0);
@@ -64,10 +64,21 @@ function logsIn(groups: readonly RestoredGroup[]): readonly string[] {
   return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
 }
 
-function seenRouteOf(ways: readonly [RestoredGroup, ...RestoredGroup[]]): SeenRoute {
+/** A route moves to its present name, unless the line with its former name has an answer or shows a regression. */
+function lineOf(
+  { restored: { route, formerRoute = route, answer, wasSafe } }: RestoredGroup,
+  journey: JourneyFile,
+): string {
+  const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);
+  const isFormer = (answer || wasSafe) && !lines.includes(plainRoute(route)) && lines.includes(plainRoute(formerRoute));
+  return plainRoute(isFormer ? formerRoute : route);
+}
+
+function seenRouteOf(line: string, ways: readonly [RestoredGroup, ...RestoredGroup[]]): SeenRoute {
+  const { route } = ways[0].restored;
   const effects = ways.flatMap(({ restored }) => repeatOf(restored)?.effect ?? []);
   return {
-    route: withoutEnvironment(ways[0].restored.route),
+    route: withoutEnvironment(plainRoute(route) === line ? route : line),
     effects: effects.length === ways.length ? effects : [],
     remark: ways.flatMap(routeQuestions).length > 0 ? "needs your answer: once or allowed" : undefined,
   };

@@ -6,6 +6,7 @@ import { TestFailure } from "./record-test.ts";
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
   readonly #seen = new Set<string>();
+  readonly #formerNames = new Map<string, string>();
   /** A route that any shard may test, by its journey. */
   readonly spares = new Map<string, string>();
 
@@ -13,10 +14,11 @@ export class ChosenRoutes {
     this.#choice = choice;
   }
 
-  wants(journey: string, { route, answer }: JourneyRequest): boolean {
+  wants(journey: string, { route, formerName, answer }: JourneyRequest): boolean {
     const { routes, shard } = this.#choice;
     this.#seen.add(route);
-    if (routes?.every((text) => !namesRoute(text, route))) return false;
+    this.#formerNames.set(route, formerName);
+    if (routes?.every((text) => !this.#names(text, route))) return false;
     if (shard === undefined) return true;
     if (answer !== "untested") this.spares.set(journey, route);
     return isInShard(route, shard);
@@ -26,7 +28,7 @@ export class ChosenRoutes {
   check(tested: readonly string[]): void {
     const { routes = [], shard } = this.#choice;
     const found = shard ? [...this.#seen] : tested;
-    const text = routes.find((one) => !found.some((route) => namesRoute(one, route)));
+    const text = routes.find((one) => !found.some((route) => this.#names(one, route)));
     if (text !== undefined)
       throw new TestFailure(
         "usage",
@@ -35,5 +37,10 @@ export class ChosenRoutes {
           [...this.#seen].filter((route) => !namesRoute(text, route)),
         ),
       );
+  }
+
+  /** A command of an earlier release may have the former name. */
+  #names(text: string, route: string): boolean {
+    return [route, this.#formerNames.get(route) ?? route].some((name) => namesRoute(text, name));
   }
 }

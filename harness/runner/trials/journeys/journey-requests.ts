@@ -8,14 +8,16 @@ import type { FixedRequest } from "../checkpoints/play.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
-import { routeOf } from "./route-names.ts";
+import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
 
 /** No response equals it, so a clean play of such a request is read as any client would. */
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
 
 export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
-  /** Earlier releases kept a token of letters in the name of a route, and a snapshot may still have it. Never show it. */
+  /** Its route in earlier releases, which a snapshot may still have. It may hold a token of letters, so never show it. */
   readonly formerRoute: string;
+  /** The same without that token. */
+  readonly formerName: string;
   readonly answer: RouteAnswer | undefined;
   /** The checkpoint before the next request. */
   readonly after: Checkpoint;
@@ -34,8 +36,8 @@ export function requestsOf(
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return exchanges.map((one, index) => {
-    const route = routeOf(one.request, one.settled, one.pathTokens);
-    const formerRoute = withoutEnvironment(routeOf(one.request, one.settled));
+    const route = routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
+    const formerRoute = withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
     const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
@@ -51,6 +53,7 @@ export function requestsOf(
       name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
       route,
       formerRoute,
+      formerName: routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
       answer,
       onceBy,
       response,

@@ -4,7 +4,7 @@ import { forgetSecrets, redacted } from "../../../model/target/secrets.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import { exactRequest } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
-import { routeOf } from "./route-names.ts";
+import { formerIdWords, routeOf } from "./route-names.ts";
 
 beforeEach(forgetSecrets);
 
@@ -25,6 +25,6 @@ test.each([
   tokens.learnFrom({ body: '{"password":"admin","pin":"4821"}' });
   tokens.learnFrom({ status: 200, body: '{"invite_token":"givenletters","pairing_code":604817,"key":"settings"}' });
   const request = exactRequest("POST", path, [], new Uint8Array());
-  expect(routeOf(request, STATE, tokens.hideIn(path, STATE))).toBe(`POST ${route}`);
+  expect(routeOf(request, formerIdWords(STATE), tokens.hideIn(path, STATE))).toBe(`POST ${route}`);
   expect(redacted(path, [])).toBe(recorded);
 });

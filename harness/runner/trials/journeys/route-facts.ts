@@ -1,4 +1,5 @@
 /** What the judge must know about a recorded request, beside its trials. */
+import { firstCallsIn } from "../../../model/run/first-calls.ts";
 import type { RestoredRoute } from "../../../model/run/restored.ts";
 import { baseNameOf, isPattern } from "../../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../../model/target/journeys.ts";
@@ -45,6 +46,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
   return {
     journey,
     route: name,
+    ...(request.formerName !== name && { formerRoute: request.formerName }),
+    firstCalls: await firstCallsOf(writer),
     ...(roles && { ...roles, evidence: { ...roles.evidence, transient: await transientOf(writer) } }),
     ...(file &&
       hasSnapshot(file) && {
@@ -85,4 +88,11 @@ async function transientOf({ request, plays, problem }: Writer): Promise<readonl
   return [...tablesIn(request.settled).keys()].filter(
     (place) => written.includes(baseNameOf(place)) && trial.end.changes.every((one) => one.place !== place),
   );
+}
+
+async function firstCallsOf({ request, plays, problem }: Writer): Promise<readonly string[]> {
+  if (problem !== undefined) return [];
+  const { points, trial } = await plays.of([request.name]);
+  const steps = points.map(({ at, tables }) => (at.kind === "call" ? { call: at.place } : { tables }));
+  return firstCallsIn(steps, trial.end.changes);
 }

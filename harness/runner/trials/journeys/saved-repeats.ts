@@ -13,11 +13,12 @@ import type { JourneyRoute } from "./journey-route.ts";
 /** `isUpdated`: this run will write the snapshot. */
 export function compareWithSnapshot(routes: Iterable<JourneyRoute>, { saved }: JourneyFile, isUpdated = false): void {
   if (saved === undefined) return;
-  const all = [...routes];
-  const formerly = new Map(all.map(({ request }) => [plainRoute(request.route), plainRoute(request.formerRoute)]));
-  const unanswered = all.map(({ run }) => run.facts).filter(({ answer }) => answer === undefined);
-  for (const [route, ways] of grouped(unanswered, (one) => plainRoute(one.route))) {
-    const was = saved[route] ?? saved[formerly.get(route) ?? route] ?? [];
+  // One former name may stand for several routes. Its line then has the repeats of all of them, in their order.
+  const lineOf = ({ request: { route, formerRoute } }: JourneyRoute): string =>
+    plainRoute(saved[plainRoute(route)] || !saved[plainRoute(formerRoute)] ? route : formerRoute);
+  const unanswered = [...routes].filter(({ run }) => run.facts.answer === undefined);
+  for (const [line, same] of grouped(unanswered, lineOf)) {
+    const [was, ways] = [saved[line] ?? [], same.map(({ run }) => run.facts)];
     const now = ways.map((facts) => repeatOf(facts)?.effect);
     for (const [index, facts] of ways.entries()) {
       const [before, effect] = [was[index], now[index]];
