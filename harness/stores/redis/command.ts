@@ -68,7 +68,8 @@ function keysOf(name: string, rest: readonly string[]): readonly string[] {
 
 /** Removes keys and values from a command, so that two interleavings can be compared. */
 function withoutValues(word: string): string {
-  if (word.length > 60) return "?";
+  // A pickled or packed value has bytes that are no text.
+  if (word.length > 60 || /[\p{Cc}\ufffd]/u.test(word)) return "?";
   return word.replace(/[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{16,}|ip[0-9a-f]{8}-[0-9a-f]{16}|\d+/gi, "?");
 }
 

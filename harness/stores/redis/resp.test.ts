@@ -58,4 +58,5 @@ test("a command says which keys it reads and writes, and reads equally for other
   expect(readCommand(["GET", key])).toMatchObject({ kind: "read", reads: [key], writes: [] });
   expect(readCommand(["EVAL", "return 1", "1", key, "x"])).toMatchObject({ kind: "write", writes: [key] });
   expect(readCommand(["HELLO", "3"])).toMatchObject({ kind: "none" });
+  expect(readCommand(["SETEX", "k", "60", "!\ufffd\u0005a"]).text).toBe("setex k ? ?");
 });
