@@ -21,7 +21,7 @@ import { otherServersOf } from "./databases/other-servers.ts";
 import { sqliteFileOf } from "./databases/sqlite-file.ts";
 import { withDocuments } from "./dependency-documents.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
-import { hookLines } from "./lines/line-hook.ts";
+import { LineHook } from "./lines/line-hook.ts";
 import { checkEnvironment } from "./machine/platform.ts";
 import type { Links } from "./network/links.ts";
 import { replicaRoutes, withLinks } from "./network/routes.ts";
@@ -190,7 +190,10 @@ async function startTarget(
   options.onStep(`starting the replicas of ${file.name}`);
   const routed = await routedWorkers(besideNamesOf(file), servers, storeProxies.length > 0);
   const watch = new StartWatch(options.signal, shared.endsAtOtherPort);
-  const starting = { ...shared, start, signal: watch.signal };
+  const project = options.sandbox?.serviceCopy?.root ?? shared.directory;
+  const findsLines = stack === null && start.lines !== false;
+  const lineHook = findsLines && options.hasLineHook ? await LineHook.add(reaper, project, "senders") : undefined;
+  const starting = { ...shared, start, signal: watch.signal, ...(lineHook && { withRetry: lineHook.orWithout }) };
   const beside = await startBeside(reaper, starting, routed, watch);
   const replicas = await startReplicas(reaper, starting, options.onFirstReplica);
   await stack?.startAfterReplicas();
@@ -233,9 +236,9 @@ async function startTarget(
         logs: options.stage === "calm" ? options.logs : dirname(options.logs),
         readyMs: Date.now(),
       },
-      hookLines: () => hookLines(reaper, options.sandbox?.serviceCopy?.root ?? shared.directory),
       otherServers: await otherServersOf(start, replicas[0].process.pid),
     }),
+    ...(lineHook ? { lineHook } : findsLines && { hookLines: () => LineHook.add(reaper, project, "all") }),
     names: withUrlParts(names),
     urls: replicas.map(({ url }) => url),
     http2Urls: replicas.flatMap(({ http2Url }) => (http2Url === null ? [] : [http2Url])),

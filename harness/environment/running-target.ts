@@ -54,7 +54,9 @@ export interface RunningTarget {
   readonly otherServers?: readonly string[];
   /** Left out if Idemproof did not start the target, or started it in containers. */
   readonly folder?: ServiceFolder | undefined;
-  /** Left out like `folder`. */
+  /** The replicas and workers have had it since their start. */
+  readonly lineHook?: LineHook;
+  /** For processes that start later. Left out like `folder`, with `lineHook`, and with `start.lines: false`. */
   readonly hookLines?: () => Promise<LineHook>;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;

@@ -69,6 +69,7 @@ export async function openEnvironments(
     sqliteControlsBelow,
     onStep: progress.step,
     showsChanges: target.file.tables?.watch !== false,
+    hasLineHook: target.file.journeys !== undefined,
   };
   const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
   const opening: Promise<Opened>[] = [];

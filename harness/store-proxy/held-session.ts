@@ -61,7 +61,7 @@ export interface HeldSession {
   cut(): void;
 }
 
-export type SentStatement = Pick<Step, "statement" | "identity"> & Partial<Pick<Step, "isSplitCommit">>;
+export type SentStatement = Pick<Step, "statement" | "identity"> & Partial<Pick<Step, "isSplitCommit" | "heldAt">>;
 
 /** Listens to statements. It holds nothing, so it works beside the scheduler and beside faults. */
 export interface StatementTap {

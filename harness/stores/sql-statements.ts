@@ -1,7 +1,9 @@
 /** Reads SQL that no store proxy has passed, and gives it the text that the proxy would. */
 import { readStatement, type Statement } from "../store-proxy/statement.ts";
 import { mysqlStatements } from "./mysql/statements.ts";
+import { sqliteStatements } from "./sqlite/statements.ts";
 
-export function sqlStatements(store: "postgres" | "mysql", sql: string): readonly Statement[] {
+export function sqlStatements(store: "postgres" | "mysql" | "sqlite", sql: string): readonly Statement[] {
+  if (store === "sqlite") return sqliteStatements(sql);
   return store === "mysql" ? mysqlStatements(sql) : [readStatement(sql)];
 }

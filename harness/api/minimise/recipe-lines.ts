@@ -6,7 +6,7 @@ import { Journal } from "../../recording/journal.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";
 import { manyListeners, type Stages } from "../../runner/running-order.ts";
 import { withLineHook } from "../../runner/trace/hooked-replays.ts";
-import type { Sent } from "../../runner/trace/sent-lines.ts";
+import type { Sent } from "../../runner/trace/noted-texts.ts";
 import { isCovered, withLines } from "../../runner/trace/with-lines.ts";
 import type { Trials } from "./trials.ts";
 

@@ -1,60 +1,136 @@
-/** Makes the processes of a service note which lines send their statements and calls. It slows them, so nothing is judged meanwhile. */
-import { existsSync } from "node:fs";
-import { copyFile, readFile, rm, writeFile } from "node:fs/promises";
+/**
+ * Makes the processes of a service note which lines send their statements and calls. That slows them, so the hook is
+ * dormant until it is switched on.
+ */
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFile, mkdir, readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
-import { z } from "zod";
+import { Failure } from "../../core/fail.ts";
 import { copyBaseOf } from "../../core/user-paths.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { Reaper } from "../process/reaper.ts";
+import type { StartCommand } from "../process/reaper-messages.ts";
 import { withoutLinks } from "../sandbox/paths.ts";
-import { PYTHON_HOOK } from "./python-hook.ts";
+import { sayOnce } from "../sandbox/say-once.ts";
+import { type LineNote, notesIn, senderName } from "./line-notes.ts";
+import { PYTHON_HOOK } from "./python/hook.ts";
 
-const NODE_FILE = "node-hook.cjs";
+const PREFIX = "idemproof-lines-";
+/** A service that polls in a tight loop must not fill the disk. */
+const NOTES_BYTES_MAX = 16 * 1024 * 1024;
+/** In the log of a process that could not load the hook. A frame of the hook in a stack trace has a line number. */
+const NAMES_HOOK = new RegExp(`${PREFIX}\\S*/hook\\.cjs(?!:\\d)|in NODE_OPTIONS`);
 
-const lineNote = z.object({
-  kind: z.enum(["start", "postgres", "mysql", "call"]),
-  /** The SQL, or the method and the URL. It has values, so it never reaches the history. */
-  text: z.string(),
-  frames: z.array(z.object({ file: z.string(), line: z.int() })),
-});
-
-export type LineNote = z.output<typeof lineNote>;
-
-export interface LineHook extends AsyncDisposable {
+export class LineHook implements Disposable {
   /** The user's folder in which the paths of the notes start. */
   readonly root: string;
-  /** Those since the last call. */
-  newNotes(): Promise<readonly LineNote[]>;
+  readonly #reaper: Reaper;
+  readonly #directory: string;
+  readonly #roots: readonly string[];
+  /** The replicas and workers that have started before. */
+  readonly #started = new Set<string>();
+  #linesRead = 0;
+  #isLeftOut = false;
+
+  /**
+   * Each process that starts before the result is disposed gets the hook. `project` may lie in a copy.
+   * With the reach `senders`, only replicas and workers get it.
+   */
+  static async add(reaper: Reaper, project: string, reach: "all" | "senders"): Promise<LineHook> {
+    const directory = await reaper.makeDirectory(PREFIX);
+    const own = join(import.meta.dirname, "node");
+    await mkdir(join(directory, "loaded"));
+    await writeFile(join(directory, "sitecustomize.py"), PYTHON_HOOK);
+    for (const file of await readdir(own))
+      if (file.endsWith(".cjs")) await copyFile(join(own, file), join(directory, file));
+    const hook = new LineHook(reaper, directory, project);
+    reaper.addedVariables = (command) => (reach === "all" || command.sender ? hook.#variablesFor(command) : {});
+    return hook;
+  }
+
+  private constructor(reaper: Reaper, directory: string, project: string) {
+    const base = copyBaseOf(project);
+    const original = withoutLinks(project.slice(base.length));
+    this.root = repositoryOf(original) ?? original;
+    this.#reaper = reaper;
+    this.#directory = directory;
+    this.#roots = [join(base, this.root, "/"), join(this.root, "/")];
+  }
+
+  /** False: the service is written in another language, or its command sets the variables anew. */
+  get isLoaded(): boolean {
+    return readdirSync(join(this.#directory, "loaded")).length > 0;
+  }
+
+  /** Each process sees it at its next request, statement, or call. */
+  switchOn(): void {
+    this.#linesRead = 0;
+    writeFileSync(this.#notes, "");
+  }
+
+  switchOff(): void {
+    rmSync(this.#notes, { force: true });
+  }
+
+  /** Those since the last call. Call it before `switchOff`. */
+  newNotes(): readonly LineNote[] {
+    const lines = textAt(this.#notes).split("\n").slice(this.#linesRead, -1);
+    this.#linesRead += lines.length;
+    return notesIn(lines);
+  }
+
+  /** Starts a replica once more without the hook, if its first start may have failed because of it. */
+  readonly orWithout = async <Started>(start: () => Promise<Started>): Promise<Started> => {
+    const isHooked = !this.#isLeftOut;
+    try {
+      return await start();
+    } catch (error) {
+      if (!isHooked || !(error instanceof Failure) || error.service?.at !== "start") throw error;
+      // A second wait would double the time to the message about a slow service.
+      if (error.service.isLate && !NAMES_HOOK.test(error.log ?? "")) throw error;
+      this.#isLeftOut = true;
+      const started = await start();
+      sayLeftOut("the service");
+      return started;
+    }
+  };
+
+  [Symbol.dispose](): void {
+    this.#reaper.addedVariables = undefined;
+    this.switchOff();
+  }
+
+  get #notes(): string {
+    return join(this.#directory, "notes.jsonl");
+  }
+
+  #variablesFor({ env, sender, log }: StartCommand): Variables {
+    const name = senderName(sender);
+    const loaded = join(this.#directory, "loaded", encodeURIComponent(name || "other"));
+    const isAgain = sender?.worker !== undefined && this.#started.has(name);
+    this.#started.add(name);
+    // A worker has no ready path. Its supervisor starts it again when it has ended.
+    const hasFailed = isAgain && NAMES_HOOK.test(textAt(log));
+    if (hasFailed) sayLeftOut(`the ${name}`);
+    if (this.#isLeftOut || hasFailed || (isAgain && !existsSync(loaded))) return {};
+    const settings = { notes: this.#notes, bytesMax: NOTES_BYTES_MAX, loaded, sender: name, roots: this.#roots };
+    const preload = `--require ${JSON.stringify(join(this.#directory, "hook.cjs"))}`;
+    return {
+      IDEMPROOF_LINES: JSON.stringify(settings),
+      NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} ${preload}`.trim(),
+      PYTHONPATH: [this.#directory, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
+    };
+  }
 }
 
-/** Each process that starts before the result is disposed gets the hook. `project` may lie in a copy. */
-export async function hookLines(reaper: Reaper, project: string): Promise<LineHook> {
-  const directory = await reaper.makeDirectory("idemproof-lines-");
-  const base = copyBaseOf(project);
-  const original = withoutLinks(project.slice(base.length));
-  const root = repositoryOf(original) ?? original;
-  const notes = join(directory, "notes.jsonl");
-  await writeFile(notes, "");
-  await writeFile(join(directory, "sitecustomize.py"), PYTHON_HOOK);
-  await copyFile(join(import.meta.dirname, NODE_FILE), join(directory, NODE_FILE));
-  reaper.addedVariables = (env): Variables => ({
-    IDEMPROOF_LINES: JSON.stringify({ notes, roots: [join(base, root, "/"), join(root, "/")] }),
-    NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(join(directory, NODE_FILE))}`.trim(),
-    PYTHONPATH: [directory, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
-  });
-  let count = 0;
-  return {
-    root,
-    newNotes: async () => {
-      const lines = (await readFile(notes, "utf8")).split("\n").slice(count, -1);
-      count += lines.length;
-      return lines.flatMap((line) => lineNote.safeParse(JSON.parse(line)).data ?? []);
-    },
-    [Symbol.asyncDispose]: async () => {
-      reaper.addedVariables = undefined;
-      await rm(notes, { force: true });
-    },
-  };
+function sayLeftOut(subject: string): void {
+  sayOnce(
+    `${subject} did not start with the hook that finds lines of code, so it runs without. To skip that try, add \`lines: false\` to start`,
+  );
+}
+
+function textAt(path: string): string {
+  return existsSync(path) ? readFileSync(path, "utf8") : "";
 }
 
 function repositoryOf(folder: string): string | undefined {

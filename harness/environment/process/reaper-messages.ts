@@ -1,4 +1,5 @@
 /** What Idemproof and its reaper send each other. */
+import type { StepSource } from "../../model/run/trace.ts";
 import type { TokenNews } from "../../model/target/tokens.ts";
 import type { Block, Policy } from "../sandbox/policy.ts";
 import type { CleanupCommand } from "./cleanup-command.ts";
@@ -21,6 +22,8 @@ export interface StartCommand {
   /** The signal that asks the process to end. */
   readonly stopSignal: NodeJS.Signals;
   readonly owner?: Owner | undefined;
+  /** Set for a replica or a worker of the service. */
+  readonly sender?: StepSource;
   /** On Linux: the process runs in the sandbox. The policies of one reaper add up. */
   readonly policy?: Policy;
 }

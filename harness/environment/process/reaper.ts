@@ -33,7 +33,7 @@ export class Reaper implements AsyncDisposable {
   /** Called once for each address or file that the sandbox has kept a process from. */
   onBlock: (block: Block) => void = () => undefined;
   /** Gives further variables to each process that starts while it is set. */
-  addedVariables: ((env: StartCommand["env"]) => StartCommand["env"]) | undefined;
+  addedVariables: ((command: StartCommand) => StartCommand["env"]) | undefined;
   readonly #process: ChildProcess;
   readonly #waiting = new Map<number, { resolve(reply: Reply): void; reject(error: Error): void }>();
   readonly #exits = new Map<number, (exit: Exit) => void>();
@@ -70,7 +70,7 @@ export class Reaper implements AsyncDisposable {
   }
 
   async start(given: StartCommand): Promise<KeptProcess> {
-    const command = { ...given, env: { ...given.env, ...this.addedVariables?.(given.env) } };
+    const command = { ...given, env: { ...given.env, ...this.addedVariables?.(given) } };
     const id = this.#next;
     const exited = new Promise<Exit>((resolve) => this.#exits.set(id, resolve));
     const { pid } = await this.#ask({ do: "start", id, command });

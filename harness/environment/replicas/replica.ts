@@ -78,16 +78,18 @@ export interface ReplicaOptions extends CommandOptions {
   readonly namesOfReplica?: (replica: number) => Names;
   /** Whether a replica takes messages from a queue. */
   readonly isConsuming?: (replica: number) => boolean;
+  /** Decides whether a first start that has failed gets another try. */
+  readonly withRetry?: (start: () => Promise<Replica>) => Promise<Replica>;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
 }
 
 export async function startReplica(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
-  const { containers, start, signal } = options;
+  const { containers, start, signal, withRetry = (once) => once() } = options;
   const end = performance.now() + start.readyMs;
   for (;;) {
     try {
-      return await startOnce(reaper, options, number);
+      return await withRetry(() => startOnce(reaper, options, number));
     } catch (error) {
       if (!containers?.restartsAtStart || !containers.hasEnded(number) || performance.now() > end) throw error;
       await sleep(RESTART_MS, undefined, { signal });
@@ -270,7 +272,8 @@ class StartedReplica implements Replica {
       join(logs, `replica-${this.#number}.log`),
     );
     const added = Object.entries(env).map(([name, text]) => [name, filledIn(text, this.names)]);
-    return this.#reaper.start({ ...command, env: { ...command.env, ...Object.fromEntries(added) } });
+    const sender = { replica: this.#number };
+    return this.#reaper.start({ ...command, sender, env: { ...command.env, ...Object.fromEntries(added) } });
   }
 
   #askReady(ready: string): Promise<Outcome> {

@@ -44,7 +44,7 @@ export async function startBeside(
     const names = await withConfigFiles(reaper, options.start, { ...options.names, ...worker.names });
     const log = join(options.logs, `${worker.name}.log`);
     const command = targetCommand(options, options.start.beside[worker.given] ?? "", names, log);
-    const supervised = await SupervisedProcess.start(reaper, command);
+    const supervised = await SupervisedProcess.start(reaper, { ...command, sender: { worker: worker.name } });
     watch.follow(worker.given, supervised);
     workers.push({ ...worker, supervised });
   }

@@ -9,11 +9,11 @@ export interface Trace {
   readonly steps: readonly TracedStep[];
   /** There were more steps than a trace keeps. */
   readonly isCut: boolean;
-  /** False: no store proxy stood before the replicas, so the trace has none of their statements. */
+  /** False: neither a store proxy nor the line hook heard the replicas, so the trace has none of their statements. */
   readonly hasStatements: boolean;
   /** No other scenario ran since the work of earlier ones had settled, so all steps of workers are for this one. */
   readonly isAlone?: true;
-  /** The stores of the service that can have no store proxy, such as `SQLite`. Left out: none. */
+  /** The stores of the service whose statements were not heard, such as `MongoDB`. Left out: none. */
   readonly unseen?: readonly string[];
   /** The service has more than one SQL database, so a transaction may be unable to hold two of its writes. */
   readonly hasSeveralDatabases?: true;
@@ -35,7 +35,7 @@ interface Step extends StepSource {
   readonly endedAt: Micros | null;
   /** The ids of the requests whose key, marker, or resource is among its values. */
   readonly names: readonly string[];
-  /** From a replay. Left out: not known. */
+  /** The lines of the project that sent it, the innermost first. Left out: not known. */
   readonly source?: Source;
 }
 

@@ -126,6 +126,10 @@ export const start = z.strictObject({
     .describe(
       "`false` for a service that fails with the store proxy. A run then has no interleavings, and no faults between statements",
     ),
+  lines: z
+    .boolean()
+    .optional()
+    .describe("`false`: Node.js and Python do not load the hook that finds lines of code. Failures then have none"),
   toxiproxy: z
     .boolean()
     .optional()

@@ -1,10 +1,13 @@
 /** A step as the recorder keeps it in memory, until it knows all requests whose names the step may have. */
 import type { TracedStep } from "../../model/run/trace.ts";
+import type { Micros } from "../../model/target/operation.ts";
 
 export interface Heard<Step extends TracedStep = TracedStep> {
   step: Step;
   /** Its values in plain text. They never reach the history. */
   readonly values: string;
+  /** When it reached the store proxy, if it was held there. */
+  readonly heldAt?: Micros;
 }
 
 /** A request's names are near the start of its values. */

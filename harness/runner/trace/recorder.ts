@@ -77,15 +77,18 @@ export async function recordTraces(stage: Stage): Promise<void> {
   }
 }
 
-/** What the store proxies can see. */
-export function storesOf({ running, target }: Stage): Pick<Trace, "hasStatements" | "unseen" | "hasSeveralDatabases"> {
+/** What the store proxies can see. `isSqliteHeard`: the line hook has noted its statements. */
+export function storesOf(
+  { running, target }: Stage,
+  isSqliteHeard = false,
+): Pick<Trace, "hasStatements" | "unseen" | "hasSeveralDatabases"> {
   const hasSqlite = running.controls.sqlite !== undefined || sqliteFileOf(target.file)?.isGuess === false;
-  const unseen = [...(hasSqlite ? ["SQLite"] : []), ...(running.unknownStores ?? [])];
+  const unseen = [...(hasSqlite && !isSqliteHeard ? ["SQLite"] : []), ...(running.unknownStores ?? [])];
   const databases = Object.keys(running.databases).filter((name) => !name.startsWith("redis"));
   return {
-    hasStatements: running.storeProxies.length > 0,
+    hasStatements: running.storeProxies.length > 0 || isSqliteHeard,
     ...(unseen.length > 0 && { unseen }),
-    ...(databases.length > 1 && { hasSeveralDatabases: true }),
+    ...(databases.length + Number(isSqliteHeard) > 1 && { hasSeveralDatabases: true }),
   };
 }
 

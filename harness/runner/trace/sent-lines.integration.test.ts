@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { sourceText } from "../../core/source-line.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { hookLines } from "../../environment/lines/line-hook.ts";
+import { LineHook } from "../../environment/lines/line-hook.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { SentLines } from "./sent-lines.ts";
@@ -30,7 +30,8 @@ charge()`,
 };
 
 async function sentBy(reaper: Reaper, directory: string, command: string, own: Record<string, string>) {
-  await using hook = await hookLines(reaper, directory);
+  using hook = await LineHook.add(reaper, directory, "all");
+  hook.switchOn();
   const [env, log] = [{ PATH: process.env["PATH"] ?? "", ...own }, join(directory, "log")];
   const { exited } = await reaper.start({
     file: "/bin/sh",
@@ -42,7 +43,7 @@ async function sentBy(reaper: Reaper, directory: string, command: string, own: R
     stopSignal: "SIGTERM",
   });
   expect((await exited).code).toBe(0);
-  const sent = new SentLines(hook.root, []).read(await hook.newNotes());
+  const sent = new SentLines(hook.root, []).read(hook.newNotes());
   return [...new Set(sent.map(({ text, source }) => `${text}: ${sourceText(source.slice(0, 2))}`))].sort();
 }
 

@@ -3,18 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { grouped } from "../../core/grouped.ts";
 import { lineText, type Source, type SourceLine } from "../../core/source-line.ts";
-import type { LineNote } from "../../environment/lines/line-hook.ts";
+import type { LineNote } from "../../environment/lines/line-notes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { sqlStatements } from "../../stores/sql-statements.ts";
-import { described } from "./statement-listener.ts";
-
-export interface Sent {
-  /** As in a trace, or the method and the path of a call. */
-  readonly text: string;
-  readonly writes: readonly string[];
-  /** Empty: no line of the project is known. */
-  readonly source: Source;
-}
+import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
 
 /** The text of a statement may stand just before its call, or in the next lines. */
 const NEAR_LINES = { before: 1, after: 3 };
@@ -34,27 +25,23 @@ export class SentLines {
     this.#secrets = secrets;
   }
 
-  read(notes: readonly LineNote[]): readonly Sent[] {
-    const all = notes.flatMap((note) => this.#textsOf(note).map((one) => ({ ...one, source: note.frames })));
-    for (const one of all) this.#seen.set(JSON.stringify(one), one);
-    return all.map((one) => {
-      const [inner] = one.source;
-      if (inner && HANDS_ON.test(this.#linesOf(inner.file)[inner.line - 1] ?? "") && !this.#quotes(inner, one.text))
-        return { ...one, source: [] };
-      const lines = withoutDetours(this.#withoutWrappers(one));
-      const source = [...grouped(lines, lineText).values()].map(([first]) => first);
-      // A build may have made the file in the copy only.
-      const unknown = source.findIndex(({ file, line }) => this.#linesOf(file)[line - 1] === undefined);
-      return { ...one, source: unknown < 0 ? source : source.slice(0, unknown) };
-    });
+  read(notes: readonly LineNote[]): readonly NotedSent[] {
+    const all = notedTexts(notes, (text) => redacted(text, this.#secrets));
+    const nameOf = ({ text, source }: Sent): string => JSON.stringify([text, source]);
+    for (const one of all) this.#seen.set(nameOf(one), one);
+    const sources = new Map([...grouped(all, nameOf)].map(([name, [one]]) => [name, this.#sourceOf(one)]));
+    return all.map((one) => ({ ...one, source: sources.get(nameOf(one)) ?? [] }));
   }
 
-  #textsOf({ kind, text }: LineNote): readonly Omit<Sent, "source">[] {
-    if (kind === "start") return [];
-    if (kind === "call") return [{ text: text.replace(/ \w+:\/\/[^/]*/, " ").replace(/\?.*/, ""), writes: [] }];
-    return sqlStatements(kind, text).map((statement) =>
-      described(statement, text, (one) => redacted(one, this.#secrets)),
-    );
+  #sourceOf(sent: Sent): Source {
+    const [inner] = sent.source;
+    if (inner && HANDS_ON.test(this.#linesOf(inner.file)[inner.line - 1] ?? "") && !this.#quotes(inner, sent.text))
+      return [];
+    const lines = withoutDetours(this.#withoutWrappers(sent));
+    const source = [...grouped(lines, lineText).values()].map(([first]) => first);
+    // A build may have made the file in the copy only.
+    const unknown = source.findIndex(({ file, line }) => this.#linesOf(file)[line - 1] === undefined);
+    return unknown < 0 ? source : source.slice(0, unknown);
   }
 
   /** Begins at the line that has the text. Without one, it skips the lines that send what their callers give them. */

@@ -62,11 +62,12 @@ export class StatementListener {
   }
 
   #sent(session: HeldSession, sent: SentStatement, source: StepSource, isBackground: boolean) {
-    const { statement, identity, isSplitCommit } = sent;
+    const { statement, identity, isSplitCommit, heldAt } = sent;
     const connection = this.#connectionOf(session);
     if (!connection.isInTransaction) connection.transaction = ++this.#transactions;
     const heard: Heard<TracedStatement> = {
       values: identity.slice(0, VALUE_CHARACTERS_MAX),
+      ...(heldAt !== undefined && { heldAt: this.#now() - 1000 * (performance.now() - heldAt) }),
       step: {
         ...{ type: "statement", at: this.#now(), endedAt: null, ...source, names: [], result: "" },
         ...{
@@ -161,6 +162,6 @@ function withoutTokens(text: string): string {
   return text.replace(LONG_WORD, (word) => (LOOKS_RANDOM.test(word) ? "?" : word));
 }
 
-function isTold({ kind, text, namesKeys, waitsInStore }: Statement): boolean {
+export function isTold({ kind, text, namesKeys, waitsInStore }: Statement): boolean {
   return !waitsInStore && (kind !== "none" || (!namesKeys && SHAPES_TRANSACTION.test(text)));
 }

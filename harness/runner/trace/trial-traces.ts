@@ -13,12 +13,17 @@ import { redacted } from "../../model/target/secrets.ts";
 import type { Stage } from "../stage.ts";
 import { type Heard, HeardSteps } from "./heard.ts";
 import { hasFound, namedSteps, STEPS_MAX, type TracedScenario } from "./kept-steps.ts";
+import { PlayLines } from "./play-lines.ts";
 import { listen, storesOf } from "./recorder.ts";
+import { sqliteSteps } from "./sqlite-steps.ts";
+import { withTimedLines } from "./timed-lines.ts";
 
 /** A service sends these when it starts again after a kill. */
 const MIGRATION = /^(create|alter|drop|do) /;
 /** A poll may find the same rows again and again. Two show a job that was taken twice. */
 const EQUAL_POLLS_MAX = 3;
+/** Stands for the marker of a play. */
+const IDLE_TIME = "idle";
 
 interface HeardPlay {
   /** Among the plays of its environment. */
@@ -36,6 +41,7 @@ export class TrialTraces implements Disposable {
   /** By marker. */
   readonly #plays = new Map<string, HeardPlay>();
   readonly #polls = new Set<string>();
+  readonly #idleNotes: Disposable | undefined;
   #isIdle = true;
   #marker = "";
 
@@ -50,10 +56,14 @@ export class TrialTraces implements Disposable {
       this.#add(heard);
     };
     this.#stops = [listen(stage, sink, []), stage.journal.listen((event) => this.#note(event))];
+    // Only the line hook hears the polls of SQLite.
+    this.#idleNotes = this.#hasSqlite ? PlayLines.of(stage)?.during(IDLE_TIME) : undefined;
   }
 
   /** Call it before the first request. All statements so far are polls. */
   endIdleTime(): void {
+    this.#idleNotes?.[Symbol.dispose]();
+    for (const heard of sqliteSteps(PlayLines.of(this.#stage)?.sentIn(IDLE_TIME) ?? [], [])) this.#add(heard);
     this.#isIdle = false;
     for (const proxy of this.#stage.running.storeProxies) proxy.stopLearning();
   }
@@ -65,12 +75,14 @@ export class TrialTraces implements Disposable {
       const [given, play] = [state.trialPlans.get(trial.reference), this.#plays.get(trial.reference)];
       if (!trial.end.isSecondPlay || given === undefined) return trial;
       const text = JSON.stringify(given, (field, value) => (field === "name" ? redacted(value, secrets) : value));
-      const hasOneDatabase = Object.keys(running.databases).length === 1 && !storesOf(this.#stage).unseen;
+      const trace = play && this.#traceOf(play, trial.end.heldUntil);
+      const { unseen } = trace ?? storesOf(this.#stage);
+      const hasOneDatabase = Object.keys(running.databases).length + Number(this.#hasSqlite) === 1 && !unseen;
       return {
         ...trial,
         plan: JSON.parse(text) as TrialPlan,
         hasOneDatabase,
-        ...(play && { trace: this.#traceOf(play, trial.end.heldUntil) }),
+        ...(trace && { trace }),
       };
     });
     return { ...group, trials };
@@ -78,6 +90,10 @@ export class TrialTraces implements Disposable {
 
   [Symbol.dispose](): void {
     for (const stop of this.#stops) stop();
+  }
+
+  get #hasSqlite(): boolean {
+    return storesOf(this.#stage).unseen?.includes("SQLite") ?? false;
   }
 
   #add(heard: Heard): void {
@@ -119,7 +135,11 @@ export class TrialTraces implements Disposable {
         (one) => one.replica === (replica ?? one.replica) && one.from <= at && at <= one.until,
       );
     const isPoll = (step: TracedStep): boolean => step.type === "statement" && this.#polls.has(step.text);
-    const all = namedSteps(heard, [scenario]).filter((step) => !MIGRATION.test(textOf(step)));
+    const sent = PlayLines.of(this.#stage)?.sentIn(scenario.id) ?? [];
+    const ofSqlite = this.#hasSqlite ? sqliteSteps(sent, heard.all) : [];
+    const whole = new HeardSteps();
+    for (const one of [...withTimedLines(heard.all, sent), ...ofSqlite]) whole.add(one);
+    const all = namedSteps(whole, [scenario]).filter((step) => !MIGRATION.test(textOf(step)));
     const counts = new Map<string, number>();
     const isTelling = (unit: readonly [TracedStep, ...TracedStep[]]): boolean => {
       if (unit.some((step) => step.type !== "statement" || step.hasFailed)) return true;
@@ -145,8 +165,9 @@ export class TrialTraces implements Disposable {
       .filter((step) => kept.has(step))
       .map((step) => (ofRival.has(step) ? { ...step, names: [rival] } : step))
       .map((step) => (isPoll(step) ? { ...step, isBackground: true as const } : step));
-    const isCut = heard.isCut || steps.length > STEPS_MAX;
-    return { steps: steps.slice(0, STEPS_MAX), isCut, isAlone: true, ...storesOf(this.#stage), logs: [] };
+    const isCut = heard.isCut || whole.isCut || steps.length > STEPS_MAX;
+    const stores = storesOf(this.#stage, ofSqlite.length > 0);
+    return { steps: steps.slice(0, STEPS_MAX), isCut, isAlone: true, ...stores, logs: [] };
   }
 }
 

@@ -1,8 +1,8 @@
-/** Gives the steps of a trace the lines that sent them in its replay. In doubt, a step gets none. */
+/** Gives the steps in the trace of an operation the lines that sent them in its replay. In doubt, a step gets none. */
 import { grouped } from "../../core/grouped.ts";
 import { lineText, type Source } from "../../core/source-line.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
-import type { Sent } from "./sent-lines.ts";
+import type { Sent } from "./noted-texts.ts";
 
 /** `isBurst`: equal requests ran in an order that no replay repeats. */
 export function withLines(trace: Trace, replay: readonly Sent[], isBurst: boolean): Trace {
@@ -59,7 +59,7 @@ function sourcesByOrder(steps: readonly TracedStep[], replay: readonly Sent[]): 
   return sources;
 }
 
-function mayHaveLine(step: TracedStep): boolean {
+export function mayHaveLine(step: TracedStep): boolean {
   return step.type === "call" || (step.type === "statement" && (step.kind === "read" || step.kind === "write"));
 }
 

@@ -7,6 +7,7 @@ import { baseNameOf } from "../../../model/run/writes.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { shortName } from "../../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
+import { PlayLines } from "../../trace/play-lines.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { sendRepeat } from "./final-repeat.ts";
 import type { Findings } from "./findings.ts";
@@ -232,6 +233,7 @@ export class RestoredRun {
   async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const play = await this.plays.begin(plan, options);
     if (isSecond) play.end.isSecondPlay = true;
+    using _ = isSecond ? PlayLines.of(this.plays.tools.stage)?.during(play.trial.marker) : undefined;
     if (!(await takeSteps(play, 0))) return null;
     const isRepeated = this.facts.isScheduled && this.facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd(play, {

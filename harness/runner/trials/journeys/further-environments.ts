@@ -9,7 +9,6 @@ import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../trace/trial-traces.ts";
 import { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { TrialTools } from "../related/trial.ts";
-import { withJourneyLines } from "./journey-lines.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { PHASES } from "./phases.ts";
@@ -59,7 +58,7 @@ export class FurtherEnvironments {
     return [...this.#records.values()].flatMap((records) => records());
   }
 
-  /** `isDone`: no phase is left, so they may still look for lines of code. */
+  /** `isDone`: no phase is left, so those that have started end by themselves. */
   async end(isDone: boolean): Promise<void> {
     for (const one of isDone ? this.#starting : [this.#all]) one.abort();
     await Promise.all(this.#runs);
@@ -82,7 +81,5 @@ export class FurtherEnvironments {
       );
     this.#records.set(journey, records);
     await new PhaseRunner(first, routes, this.#isQuick).run(PHASES.filter((one) => !one.needsFirstEnvironment));
-    const withLines = await withJourneyLines(records(), journey, this.#isQuick);
-    this.#records.set(journey, () => withLines);
   }
 }

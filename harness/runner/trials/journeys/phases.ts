@@ -7,6 +7,7 @@ import {
   tryLostResponse,
   tryRepeat,
 } from "../checkpoints/own-trials.ts";
+import { noteRepeatLines } from "./journey-lines.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherUses } from "./key-trials.ts";
 import { tryExpiredLeases } from "./lease-trials.ts";
@@ -25,7 +26,12 @@ export interface ListedPhase {
 }
 
 export const PHASES: readonly ListedPhase[] = [
-  { title: "repeats", play: ({ run }) => tryRepeat(run), isBasic: true, needsFirstEnvironment: true },
+  {
+    title: "repeats",
+    play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
   { title: "held duplicates", play: ({ run }, extent) => tryDuplicates(run, extent) },
   { title: "bursts", play: ({ run }, extent) => tryBursts(run, extent), isBasic: true, needsFirstEnvironment: true },
   { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },

@@ -9,7 +9,7 @@ import type { TrialTools } from "../related/trial.ts";
 import { ChosenRoutes } from "./chosen-routes.ts";
 import { playRecipe } from "./chosen-trials.ts";
 import { FurtherEnvironments } from "./further-environments.ts";
-import { withJourneyLines } from "./journey-lines.ts";
+import { withQuestionedLines } from "./journey-lines.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { TestFailure } from "./record-test.ts";
@@ -36,7 +36,10 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     const further = new FurtherEnvironments(journey, isQuick);
-    const records = () => [...journey.routes.values()].map((route) => traces.addedTo(recordOf(journey, route, !only)));
+    const records = () =>
+      [...journey.routes.values()].map((route) =>
+        withQuestionedLines(traces.addedTo(recordOf(journey, route, !only)), route.run),
+      );
     let isSaved = false;
     const save = (own: readonly RestoredGroup[]): void => {
       if (isSaved) return;
@@ -50,7 +53,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     };
     // An interrupted run does not wait for a trial or an environment that ends slowly.
     using _ = addAbortListener(stage.signal, () => save(records()));
-    let getsLines = false;
+    let isDone = false;
     try {
       if (chosen?.isSurvey) await journey.survey();
       else if (only) await playRecipe(journey, only, stage);
@@ -59,12 +62,10 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
         await journey.run(isQuick, isWanted, (routes) => further.growFor(routes));
       }
-      getsLines = !chosen?.isSurvey;
+      isDone = !chosen?.isSurvey;
     } finally {
-      const [own] = await Promise.all([
-        getsLines ? withJourneyLines(records(), journey, isQuick) : records(),
-        further.end(getsLines),
-      ]);
+      const own = records();
+      await further.end(isDone);
       save(own);
     }
     if (!only && !chosen?.routes && journey.routes.size === 0 && !choice.spares.has(name)) throw noWriter(name, target);

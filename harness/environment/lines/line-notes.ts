@@ -1,0 +1,55 @@
+/** What the hook writes, one note in each line. Notes have values, so they never reach the history as they are. */
+import { z } from "zod";
+import type { StepSource } from "../../model/run/trace.ts";
+
+const origin = {
+  /** From `senderName`. */
+  sender: z.string(),
+  pid: z.int(),
+  /** In microseconds, on the monotonic clock of the machine. */
+  at: z.number(),
+};
+const sent = { ...origin, frames: z.array(z.object({ file: z.string(), line: z.int() })) };
+
+const lineNote = z.discriminatedUnion("kind", [
+  // The text of a call is its method and its URL.
+  z.object({ ...sent, kind: z.enum(["postgres", "mysql", "call"]), text: z.string() }),
+  z.object({ ...sent, kind: z.literal("redis"), text: z.array(z.string()).min(1) }),
+  z.object({
+    ...sent,
+    kind: z.literal("sqlite"),
+    text: z.string(),
+    values: z.string(),
+    connection: z.number(),
+    endedAt: z.number(),
+    rows: z.int().optional(),
+    error: z.string().optional(),
+    /** Left out if the driver does not tell. */
+    staysOpen: z.boolean().optional(),
+  }),
+  // Further rows of the SQLite statement with the same `pid` and `at`.
+  z.object({ ...origin, kind: z.literal("rows"), rows: z.int() }),
+]);
+
+export type LineNote = z.output<typeof lineNote>;
+
+export function notesIn(lines: readonly string[]): readonly LineNote[] {
+  return lines.flatMap((line) => {
+    try {
+      return lineNote.safeParse(JSON.parse(line)).data ?? [];
+    } catch {
+      // A kill may have cut the line.
+      return [];
+    }
+  });
+}
+
+/** Empty for any other process, and if the process is not known. */
+export function senderName({ replica, worker }: StepSource = {}): string {
+  return worker === undefined ? (replica === undefined ? "" : `replica ${replica}`) : `worker ${worker}`;
+}
+
+export function senderOf(name: string): StepSource {
+  const [, replica, worker] = /^replica (\d+)$|^worker (.+)$/.exec(name) ?? [];
+  return replica === undefined ? (worker === undefined ? {} : { worker }) : { replica: Number(replica) };
+}

@@ -1,0 +1,84 @@
+/** Where the drivers of PostgreSQL, MySQL, and Redis take a statement from their caller. */
+const { isOn, microsNow, note }: import("./notes.cts").Exports = require("./notes.cjs");
+const { carrying }: import("./origins.cts").Exports = require("./origins.cjs");
+const { textOf, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
+
+type Fields = import("./patch.cts").Fields;
+type Method = import("./patch.cts").Method;
+
+/** A trace shows only the start of a key, and no long value. */
+const WORD_CHARACTERS_MAX = 1_000;
+
+/** ioredis takes a command again when its connection is ready. */
+const commands = new WeakSet<object>();
+
+const DRIVERS: readonly import("./patch.cts").Driver[] = [
+  [/\/pg-pool\/index\.js$/, ({ prototype }) => carryThrough(prototype, "connect")],
+  [/\/pg\/lib\/client\.js$/, ({ prototype }) => noting(prototype, "query", "postgres", ([one]) => textOf(one, "text"))],
+  [/\/mysql2\/lib\/(base\/)?pool\.js$/, ({ prototype }) => carryThrough(prototype, "getConnection")],
+  [
+    /\/mysql2\/lib\/(base\/)?connection\.js$/,
+    ({ prototype }) => {
+      noting(prototype, "query", "mysql", (_, command) => textOf(command, "sql"));
+      noting(prototype, "execute", "mysql", ([query]) => textOf(query, "sql"));
+    },
+  ],
+  [/\/io(redis|valkey)\/built\/(Redis|redis\/index)\.js$/, (all) => noting(classIn(all), "sendCommand", "redis", once)],
+  [
+    /\/client\/dist\/lib\/client\/commands-queue\.js$/,
+    (all) => noting(classIn(all), "addCommand", "redis", ([words]) => wordsOf(words as unknown[])),
+  ],
+];
+
+/** The time is taken first, because the store may have the statement before the method returns. */
+function noting(
+  owner: Fields,
+  method: string,
+  kind: string,
+  read: (given: unknown[], result: unknown) => string | readonly string[],
+): void {
+  wrap(
+    owner,
+    method,
+    (original) =>
+      function (...given) {
+        const at = microsNow();
+        const result = original.apply(this, given);
+        note(kind, () => read(given, result), at);
+        return result;
+      },
+  );
+}
+
+function carryThrough(pool: Fields, method: string): void {
+  wrap(
+    pool,
+    method,
+    (original) =>
+      function (...given) {
+        const [callback] = given;
+        return typeof callback === "function" && isOn()
+          ? original.call(this, carrying(callback as Method))
+          : original.apply(this, given);
+      },
+  );
+}
+
+function classIn(exports: Fields): Fields {
+  return (exports["default"] as { prototype: Fields }).prototype;
+}
+
+function once([given]: unknown[]): readonly string[] {
+  const command = given as { name: string; args: unknown[] };
+  if (commands.has(command)) return [];
+  commands.add(command);
+  return wordsOf([command.name, ...command.args]);
+}
+
+function wordsOf(words: readonly unknown[]): readonly string[] {
+  return words.map((word) => String(word).slice(0, WORD_CHARACTERS_MAX));
+}
+
+const exported = { DRIVERS };
+export type Exports = typeof exported;
+module.exports = exported;

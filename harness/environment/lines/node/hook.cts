@@ -1,0 +1,38 @@
+/**
+ * Preloaded into a Node.js service. While it is switched on, it notes each statement and each HTTP call with the lines of
+ * the project that sent it, and changes neither. While it is off, each of them costs one look at a file.
+ */
+const channels: typeof import("node:diagnostics_channel") = require("node:diagnostics_channel");
+const modules: typeof import("node:module") = require("node:module");
+const { DRIVERS }: import("./drivers.cts").Exports = require("./drivers.cjs");
+const { isOn, note, sayLoaded }: import("./notes.cts").Exports = require("./notes.cjs");
+const { after, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
+const { keepSourceMaps }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const sqlite: import("./sqlite.cts").Exports = require("./sqlite.cjs");
+
+const PATCHES = [...DRIVERS, ...sqlite.DRIVERS];
+
+keepSourceMaps();
+after(modules.prototype, "load", ([file], _, { exports }) => {
+  for (const [pattern, patch] of PATCHES) if (pattern.test(String(file))) patch(exports as never);
+});
+sqlite.patchBuiltIn();
+for (const client of [require("node:http"), require("node:https")])
+  for (const method of ["request", "get"]) after(client, method, (_, request) => noteCall(request));
+modules.syncBuiltinESMExports();
+const listeners: Record<string, (message: unknown) => void> = {
+  "undici:request:create": (message) => noteCall((message as { request: unknown }).request),
+  // The promises of a request must be followed before its first statement.
+  "http.server.request.start": isOn,
+};
+// A channel that has no reference can lose its subscribers.
+module.exports = Object.entries(listeners).map(([name, listener]) => {
+  const channel = channels.channel(name);
+  channel.subscribe(listener);
+  return channel;
+});
+sayLoaded();
+
+function noteCall(request: unknown): void {
+  note("call", () => `${textOf(request, "method")} ${textOf(request, "path")}`);
+}

@@ -1,0 +1,47 @@
+/** The file of notes. It is also the switch: the hook is on while the file exists and has room. */
+const fs: typeof import("node:fs") = require("node:fs");
+const { follow, originNow }: import("./origins.cts").Exports = require("./origins.cjs");
+const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+
+// A test mode of the service may replace the clocks later.
+const nanosNow = process.hrtime.bigint;
+
+function isOn(): boolean {
+  const size = safely(() => fs.statSync(settings.notes, { throwIfNoEntry: false })?.size);
+  const hasRoom = size !== undefined && size < settings.bytesMax;
+  follow(hasRoom);
+  return hasRoom;
+}
+
+/** On the monotonic clock of the machine. */
+function microsNow(): number {
+  return Number(nanosNow() / 1000n);
+}
+
+/** When and where something is sent. Undefined: the hook is off. */
+function begin() {
+  return isOn() ? { at: microsNow(), frames: originNow() } : undefined;
+}
+
+/** `at`: a moment before the store or the mock can have it. */
+function note(kind: string, read: () => string | readonly string[], at = microsNow()): void {
+  safely(() => isOn() && write({ kind, at, text: read(), frames: originNow() }));
+}
+
+function write(entry: object): void {
+  safely(() => {
+    const line = JSON.stringify({ ...entry, sender: settings.sender, pid: process.pid });
+    const file = fs.openSync(settings.notes, fs.constants.O_WRONLY | fs.constants.O_APPEND);
+    safely(() => fs.writeSync(file, `${line}\n`));
+    fs.closeSync(file);
+  });
+}
+
+function sayLoaded(): void {
+  safely(() => fs.writeFileSync(settings.loaded, ""));
+}
+
+const exported = { isOn, microsNow, begin, note, write, sayLoaded };
+export type Exports = typeof exported;
+module.exports = exported;

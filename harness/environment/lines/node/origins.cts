@@ -1,0 +1,107 @@
+/** Finds the lines of the project for which the current code runs, also after they have left the stack. */
+const { promiseHooks }: typeof import("node:v8") = require("node:v8");
+const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { frameOf, inProject }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+
+type Origin = readonly import("./project-lines.cts").Frame[];
+type Method = import("./patch.cts").Method;
+
+/** An ORM puts many frames between the project and the driver. */
+const STACK_DEPTH = 60;
+const FRAMES_MAX = 10;
+/** What `await` becomes in a build for an old version of JavaScript. */
+const AWAIT_HELPER = { name: /^(adopt|asyncGeneratorStep)$/, file: /\/(tslib|@babel\/runtime|@swc\/helpers)\// };
+/** A library that works longer than this polls by itself. The line that once started it has not sent its statements. */
+const ORIGIN_MS_MAX = 1_000;
+/** Limit for the time that following adds between two statements. A longer silence would end a hold too early. */
+const FOLLOW_MS_MAX = 100;
+
+let origins = new WeakMap<object, Origin>();
+const times = new WeakMap<Origin, number>();
+/** The origin of the promise or callback that runs now. */
+let inherited: Origin = [];
+let stopFollowing: ReturnType<typeof promiseHooks.createHook> | undefined;
+let spentMs = 0;
+
+/** A query builder runs after its caller has left the stack, so each promise remembers where it was made. */
+function follow(isOn: boolean): void {
+  spentMs = 0;
+  if (isOn) stopFollowing ??= safely(() => promiseHooks.createHook({ init: remember, before: enter, after: leave }));
+  else if (stopFollowing) {
+    stopFollowing();
+    [stopFollowing, inherited, origins] = [undefined, [], new WeakMap()];
+  }
+}
+
+function remember(promise: object): void {
+  if (spentMs > FOLLOW_MS_MAX) return;
+  const from = performance.now();
+  origins.set(promise, originNow());
+  spentMs += performance.now() - from;
+}
+
+function enter(promise: object): void {
+  inherited = origins.get(promise) ?? [];
+}
+
+function leave(): void {
+  inherited = [];
+}
+
+/** The callback will run with the current origin, whichever code calls it. */
+function carrying(callback: Method, origin = originNow()): Method {
+  return function carriedCallback(...results) {
+    const outer = inherited;
+    inherited = origin;
+    times.set(origin, performance.now());
+    try {
+      return callback.apply(this, results);
+    } finally {
+      inherited = outer;
+    }
+  };
+}
+
+function originNow(): Origin {
+  // An error in a promise hook would end the service.
+  const frames = safely(framesOnStack);
+  if (frames === undefined) return [];
+  if (frames.length === 0) return performance.now() - (times.get(inherited) ?? 0) < ORIGIN_MS_MAX ? inherited : [];
+  // A function that goes on after an `await` has the callers that it had before.
+  const callers = frames.at(-1)?.within === inherited[0]?.within ? inherited.slice(1) : [];
+  const origin = [...frames, ...callers].slice(0, FRAMES_MAX);
+  times.set(origin, performance.now());
+  return origin;
+}
+
+/** Undefined: the stack would mislead. */
+function framesOnStack(): Origin | undefined {
+  const frames: Origin[number][] = [];
+  for (const site of callSites()) {
+    const isOwn = site.getFileName()?.startsWith(__dirname);
+    // Below the callback of a pool lies the stack of another request, which has released the connection.
+    if (site.isAsync() || (isOwn && site.getFunctionName() === "carriedCallback")) break;
+    // The function that awaits a lazy query has left the stack, and only its callers remain.
+    if (!isOwn && frames.length === 0 && isAwaitHelper(site)) return undefined;
+    if (!isOwn) frames.push(...frameOf(site));
+  }
+  return frames;
+}
+
+function isAwaitHelper(site: NodeJS.CallSite): boolean {
+  const name = site.getFileName() ?? "";
+  if (inProject(name) === undefined) return AWAIT_HELPER.file.test(name);
+  return AWAIT_HELPER.name.test(site.getFunctionName() ?? "");
+}
+
+function callSites(): readonly NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Object.assign(Error, { prepareStackTrace: (_: Error, sites: unknown) => sites, stackTraceLimit: STACK_DEPTH });
+  const sites = new Error().stack;
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return Array.isArray(sites) ? sites : [];
+}
+
+const exported = { follow, carrying, originNow };
+export type Exports = typeof exported;
+module.exports = exported;

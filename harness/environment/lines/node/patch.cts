@@ -1,0 +1,45 @@
+/** Wraps the methods of libraries. An unknown release of a library gives no lines, and must still work. */
+export type Fields = Record<string, unknown>;
+export type Method = (this: Fields, ...given: unknown[]) => unknown;
+/** The path of a CommonJS module, and what to do with its exports. */
+export type Driver = readonly [RegExp, (exports: Fields & { prototype: Fields }) => void];
+
+function wrap(owner: object, method: string, wrapper: (original: Method) => Method): void {
+  const original = Object.hasOwn(owner, method) && Reflect.get(owner, method);
+  if (typeof original !== "function") return;
+  const wrapped = wrapper(original);
+  // Libraries read the number of parameters, and the symbol of `promisify`.
+  for (const key of Reflect.ownKeys(original))
+    if (key !== "prototype") Reflect.defineProperty(wrapped, key, Object.getOwnPropertyDescriptor(original, key) ?? {});
+  Reflect.set(owner, method, wrapped);
+}
+
+function after(owner: object, method: string, then: (given: unknown[], result: unknown, self: Fields) => void): void {
+  wrap(
+    owner,
+    method,
+    (original) =>
+      function (...given) {
+        const result = original.apply(this, given);
+        safely(() => then(given, result, this));
+        return result;
+      },
+  );
+}
+
+/** Undefined: the work has thrown. No error of the hook may reach the service. */
+function safely<Value>(work: () => Value): Value | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
+function textOf(given: unknown, field: string): string {
+  return String(typeof given === "string" ? given : (given as Fields | undefined)?.[field]);
+}
+
+const exported = { wrap, after, safely, textOf };
+export type Exports = typeof exported;
+module.exports = exported;

@@ -1,0 +1,49 @@
+/** Gives each note of the line hook the text that its step has in a trace. */
+import { grouped } from "../../core/grouped.ts";
+import type { Source } from "../../core/source-line.ts";
+import type { LineNote } from "../../environment/lines/line-notes.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
+import type { Statement } from "../../store-proxy/statement.ts";
+import { redisCommandReader } from "../../stores/redis-commands.ts";
+import { sqlStatements } from "../../stores/sql-statements.ts";
+import { described, isTold } from "./statement-listener.ts";
+
+export interface Sent {
+  /** As in a trace, or the method and the path of a call. */
+  readonly text: string;
+  readonly writes: readonly string[];
+  /** Empty: no line of the project is known. */
+  readonly source: Source;
+}
+
+export interface NotedSent extends Sent, Pick<TracedStatement, "kind" | "reads"> {
+  readonly note: SentNote;
+}
+
+type SentNote = Exclude<LineNote, { kind: "rows" }>;
+
+/** Leaves out what no trace shows, such as settings. Each source still has all frames of its note. */
+export function notedTexts(notes: readonly LineNote[], redact: (text: string) => string): readonly NotedSent[] {
+  const readers = new Map([...new Set(notes.map(({ pid }) => pid))].map((pid) => [pid, redisCommandReader()]));
+  return withFetchedRows(notes).flatMap((note): readonly NotedSent[] => {
+    const sent = { note, source: note.frames };
+    const told = (statements: readonly Statement[], identity: string) =>
+      statements.filter(isTold).map((one) => ({ ...sent, ...described(one, identity, redact) }));
+    if (note.kind === "redis") return told(readers.get(note.pid)?.(note.text) ?? [], "");
+    if (note.kind !== "call") return told(sqlStatements(note.kind, note.text), note.text);
+    const text = note.text.replace(/ \w+:\/\/[^/]*/, " ").replace(/\?.*/, "");
+    return [{ ...sent, text, kind: "none", reads: [], writes: [] }];
+  });
+}
+
+function withFetchedRows(notes: readonly LineNote[]): readonly SentNote[] {
+  const idOf = ({ pid, at }: LineNote): string => `${pid} ${at}`;
+  const fetches = grouped(
+    notes.filter((note) => note.kind === "rows"),
+    idOf,
+  );
+  return notes.flatMap((note): SentNote | [] => {
+    if (note.kind !== "sqlite") return note.kind === "rows" ? [] : note;
+    return { ...note, rows: fetches.get(idOf(note))?.reduce((sum, { rows }) => sum + rows, 0) ?? note.rows };
+  });
+}

@@ -1,0 +1,70 @@
+/** Switches the line hook of an environment on for single plays, and keeps what it notes during each. */
+import type { LineHook } from "../../environment/lines/line-hook.ts";
+import type { LineNote } from "../../environment/lines/line-notes.ts";
+import type { Stage } from "../stage.ts";
+import type { NotedSent } from "./noted-texts.ts";
+import { SentLines } from "./sent-lines.ts";
+
+/** A pause between the readings of two clocks spoils one comparison. */
+const CLOCK_READINGS = 5;
+
+/** By environment. */
+const all = new WeakMap<Stage["state"], PlayLines>();
+
+export class PlayLines {
+  readonly #hook: LineHook;
+  readonly #lines: SentLines;
+  /** From the clock of the notes to that of the run. */
+  readonly #offsetMicros: number;
+  /** By marker. */
+  readonly #notes = new Map<string, LineNote[]>();
+  #current: LineNote[] | undefined;
+
+  /** Undefined: no process of the service has the hook. */
+  static of(stage: Stage): PlayLines | undefined {
+    const { lineHook } = stage.running;
+    if (!all.has(stage.state) && lineHook?.isLoaded) all.set(stage.state, new PlayLines(stage, lineHook));
+    return all.get(stage.state);
+  }
+
+  private constructor({ now, secrets }: Stage, hook: LineHook) {
+    this.#hook = hook;
+    this.#lines = new SentLines(hook.root, secrets);
+    const offsets = Array.from({ length: CLOCK_READINGS }, () => now() - Number(process.hrtime.bigint() / 1000n));
+    this.#offsetMicros = Math.max(...offsets);
+  }
+
+  /** The hook is on until the result is disposed. */
+  during(marker: string): Disposable {
+    const notes: LineNote[] = [];
+    this.#notes.set(marker, notes);
+    this.#current = notes;
+    this.#hook.switchOn();
+    return {
+      [Symbol.dispose]: () => {
+        this.#collect();
+        this.#current = undefined;
+        this.#hook.switchOff();
+        // The more statements are known, the better a wrapper shows.
+        this.#lines.read(notes);
+      },
+    };
+  }
+
+  /** So far, with times on the clock of the run. */
+  sentIn(marker: string): readonly NotedSent[] {
+    this.#collect();
+    return this.#lines.read(this.#notes.get(marker) ?? []);
+  }
+
+  #collect(): void {
+    for (const note of this.#current ? this.#hook.newNotes() : []) {
+      const at = note.at + this.#offsetMicros;
+      this.#current?.push({
+        ...note,
+        at,
+        ...(note.kind === "sqlite" && { endedAt: note.endedAt + this.#offsetMicros }),
+      });
+    }
+  }
+}

@@ -1,0 +1,46 @@
+/** Reads the SQL of SQLite. */
+import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quoted.ts";
+import { statementsIn } from "../../store-proxy/batch.ts";
+import { NOTHING, overlongStatement, readStatement, type Statement } from "../../store-proxy/statement.ts";
+
+/** Texts, three kinds of names, and comments. */
+const OPENERS = /['"`[]|--|\/\*/g;
+/** Django's `%s` is among them, because the line hook may get its SQL first. */
+const PARAMETER = /\?\d+|(?<![\w"])[:@$]\w+|%s|%\(\w+\)s|\b0x[0-9a-f]+\b|\b\d+(\.\d+)?e[+-]?\d+\b/gi;
+/** Where a word in double quotes stands for a value. SQLite takes it as a text if no column has that name. */
+const VALUE_PLACE =
+  /(?:[=<>]|\|\||\b(?:like|glob|then|else))\s*"\w*"(?!\.)|\b(?:values|in)\s*\((?!\s*select\b)(?:[^()]|\([^()]*\)|\)\s*,\s*\()*/gi;
+const ON_CONFLICT = /^(insert|update) or \w+|^replace(?= into)/;
+
+export function sqliteStatements(sql: string): readonly Statement[] {
+  const overlong = overlongStatement(sql, standardSql);
+  return overlong === null ? statementsIn(standardSql(sql)).map(read) : [overlong];
+}
+
+function standardSql(sql: string): string {
+  const standard = withQuotedParts(sql, OPENERS, endOfPart, standardQuoted).replace(PARAMETER, "?");
+  const names = new Set(standard.replace(VALUE_PLACE, " ").match(/"\w*"/g));
+  const hidden = (quoted: string): string => (names.has(quoted) ? quoted : "?");
+  return standard.replace(VALUE_PLACE, (place) => place.replace(/(?<!\.)"\w*"(?!\.)/g, hidden));
+}
+
+function endOfPart(sql: string, open: string, from: number): number {
+  if (open === "--") return lineEnd(sql, from);
+  const mark = { "/*": "*/", "[": "]" }[open] ?? open;
+  const end = open === "'" ? afterQuotes(sql, from, { hasEscapes: false }) : afterMark(sql, mark, from + open.length);
+  return end < 0 ? sql.length : end;
+}
+
+function standardQuoted(part: string): string {
+  if (/^(--|\/\*)/.test(part)) return " ";
+  return /^["`[]\w+["`\]]$/.test(part) ? `"${part.slice(1, -1)}"` : "?";
+}
+
+function read(sql: string): Statement {
+  const { text } = readStatement(sql);
+  if (text.startsWith("pragma ")) return { ...NOTHING, text };
+  const statement = readStatement(text.replace(ON_CONFLICT, (_, verb = "insert") => verb));
+  // No function of SQLite writes or locks.
+  if (!/^(select|with)\b/.test(text) || statement.writes.length > 0) return { ...statement, text };
+  return { ...NOTHING, text, reads: statement.reads, kind: statement.reads.length > 0 ? "read" : "none" };
+}
