@@ -1,7 +1,7 @@
 /** Where the drivers of PostgreSQL, MySQL, and Redis take a statement from their caller. */
 const { isOn, microsNow, note }: import("./notes.cts").Exports = require("./notes.cjs");
 const { carrying }: import("./origins.cts").Exports = require("./origins.cjs");
-const { textOf, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
+const { safely, textOf, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
 
 type Fields = import("./patch.cts").Fields;
 type Method = import("./patch.cts").Method;
@@ -23,10 +23,16 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
       noting(prototype, "execute", "mysql", ([query]) => textOf(query, "sql"));
     },
   ],
-  [/\/io(redis|valkey)\/built\/(Redis|redis\/index)\.js$/, (all) => noting(classIn(all), "sendCommand", "redis", once)],
+  [
+    /\/io(redis|valkey)\/built\/(Redis|redis\/index)\.js$/,
+    (all) => noting(classIn(all), "sendCommand", "redis", ofCommand),
+  ],
   [
     /\/client\/dist\/lib\/client\/commands-queue\.js$/,
-    (all) => noting(classIn(all), "addCommand", "redis", ([words]) => wordsOf(words as unknown[])),
+    (all) => {
+      noting(classIn(all), "addCommand", "redis", ([words]) => wordsOf(words as unknown[]));
+      noteBatches(classIn(all));
+    },
   ],
 ];
 
@@ -68,7 +74,21 @@ function classIn(exports: Fields): Fields {
   return (exports["default"] as { prototype: Fields }).prototype;
 }
 
-function once([given]: unknown[]): readonly string[] {
+function noteBatches(queue: Fields): void {
+  wrap(
+    queue,
+    "addBatch",
+    (original) =>
+      function (...given) {
+        safely(() => {
+          for (const { args } of isOn() ? (given[0] as { args: unknown[] }[]) : []) note("redis", () => wordsOf(args));
+        });
+        return original.apply(this, given);
+      },
+  );
+}
+
+function ofCommand([given]: unknown[]): readonly string[] {
   const command = given as { name: string; args: unknown[] };
   if (commands.has(command)) return [];
   commands.add(command);

@@ -6,7 +6,10 @@ const channels: typeof import("node:diagnostics_channel") = require("node:diagno
 const modules: typeof import("node:module") = require("node:module");
 const { DRIVERS }: import("./drivers.cts").Exports = require("./drivers.cjs");
 const { isOn, note, sayLoaded }: import("./notes.cts").Exports = require("./notes.cjs");
+const { watchPromises }: import("./origins.cts").Exports = require("./origins.cjs");
 const { after, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
+const { patchClassOf }: import("./postgres-js.cts").Exports = require("./postgres-js.cjs");
+const { followTicks }: import("./prisma.cts").Exports = require("./prisma.cjs");
 const { keepSourceMaps }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 const sqlite: import("./sqlite.cts").Exports = require("./sqlite.cjs");
 
@@ -17,6 +20,10 @@ after(modules.prototype, "load", ([file], _, { exports }) => {
   for (const [pattern, patch] of PATCHES) if (pattern.test(String(file))) patch(exports as never);
 });
 sqlite.patchBuiltIn();
+watchPromises((promise, origin) => {
+  followTicks(origin);
+  patchClassOf(promise);
+});
 for (const client of [require("node:http"), require("node:https")])
   for (const method of ["request", "get"]) after(client, method, (_, request) => noteCall(request));
 modules.syncBuiltinESMExports();

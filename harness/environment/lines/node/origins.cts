@@ -22,6 +22,7 @@ const times = new WeakMap<Origin, number>();
 let inherited: Origin = [];
 let stopFollowing: ReturnType<typeof promiseHooks.createHook> | undefined;
 let spentMs = 0;
+let onPromise: ((promise: object, origin: Origin) => void) | undefined;
 
 /** A query builder runs after its caller has left the stack, so each promise remembers where it was made. */
 function follow(isOn: boolean): void {
@@ -33,10 +34,20 @@ function follow(isOn: boolean): void {
   }
 }
 
+function isFollowing(): boolean {
+  return stopFollowing !== undefined;
+}
+
+function watchPromises(listener: typeof onPromise): void {
+  onPromise = listener;
+}
+
 function remember(promise: object): void {
   if (spentMs > FOLLOW_MS_MAX) return;
   const from = performance.now();
-  origins.set(promise, originNow());
+  const origin = originNow();
+  origins.set(promise, origin);
+  safely(() => onPromise?.(promise, origin));
   spentMs += performance.now() - from;
 }
 
@@ -94,14 +105,14 @@ function isAwaitHelper(site: NodeJS.CallSite): boolean {
   return AWAIT_HELPER.name.test(site.getFunctionName() ?? "");
 }
 
-function callSites(): readonly NodeJS.CallSite[] {
+function callSites(depth = STACK_DEPTH): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
-  Object.assign(Error, { prepareStackTrace: (_: Error, sites: unknown) => sites, stackTraceLimit: STACK_DEPTH });
+  Object.assign(Error, { prepareStackTrace: (_: Error, sites: unknown) => sites, stackTraceLimit: depth });
   const sites = new Error().stack;
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return Array.isArray(sites) ? sites : [];
 }
 
-const exported = { follow, carrying, originNow };
+const exported = { follow, isFollowing, watchPromises, carrying, originNow, callSites };
 export type Exports = typeof exported;
 module.exports = exported;

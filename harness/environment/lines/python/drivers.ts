@@ -1,4 +1,4 @@
-/** The part of the Python hook that knows where drivers send a statement or a call, and where libraries change threads. */
+/** The part of the Python hook that knows where drivers send a statement or a call. */
 export const DRIVERS = `
 
 # A trace shows only the start of a key, and no long value.
@@ -18,23 +18,6 @@ def before(owner, method, kind, read):
         return await noted(*args, **kwargs)
 
     setattr(owner, method, functools.wraps(original)(noted_async if inspect.iscoroutinefunction(original) else noted))
-
-
-def carry_through(owner, method):
-    original = getattr(owner, method)
-
-    @functools.wraps(original)
-    async def carrying(*args, **kwargs):
-        if not is_on():
-            return await original(*args, **kwargs)
-        outer = carried.get()
-        carried.set(origin())
-        try:
-            return await original(*args, **kwargs)
-        finally:
-            carried.set(outer)
-
-    setattr(owner, method, carrying)
 
 
 def first(self, text, *_, **__):
@@ -122,8 +105,6 @@ PATCHES = {
     "aiomysql.connection": mysql,
     "redis.connection": redis,
     "redis.asyncio.connection": redis,
-    "asgiref.sync": lambda module: carry_through(module.SyncToAsync, "__call__"),
-    "sqlalchemy.ext.asyncio.session": lambda module: carry_through(module._AsyncSessionContextManager, "__aexit__"),
     "http.client": lambda module: before(module.HTTPConnection, "putrequest", "call", call),
     "httpx": httpx,
     "aiohttp.client": lambda module: before(module.ClientSession, "_request", "call", call),

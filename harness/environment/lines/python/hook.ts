@@ -1,9 +1,10 @@
 /** The `sitecustomize.py` that does for Python what `node/hook.cts` does. It patches each driver when that is imported. */
 import { DRIVERS } from "./drivers.ts";
 import { NOTES } from "./notes.ts";
+import { ORMS } from "./orms.ts";
 import { SQLITE } from "./sqlite.ts";
 
-export const PYTHON_HOOK = `${NOTES}${DRIVERS}${SQLITE}
+export const PYTHON_HOOK = `${NOTES}${DRIVERS}${ORMS}${SQLITE}
 
 class PatchOnImport:
     @staticmethod

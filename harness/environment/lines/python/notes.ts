@@ -1,6 +1,6 @@
 /** The part of the Python hook that finds the lines of the project, and writes notes while their file exists. */
 export const NOTES = String.raw`
-import contextlib, contextvars, functools, importlib.machinery, importlib.util, json, os, sys, time
+import contextlib, contextvars, functools, importlib.machinery, importlib.util, json, os, sys, time, weakref
 
 FRAMES_MAX = 10
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -13,6 +13,8 @@ CLOCK = time.CLOCK_MONOTONIC_RAW if sys.platform == "darwin" else time.CLOCK_MON
 STACK_ENDS = ("/asyncio/events.py", "/asyncio/runners.py", "/socketserver.py", "/current_thread_executor.py")
 # The lines that wait for the work of a library in another thread or task.
 carried = contextvars.ContextVar("idemproof_lines", default=())
+# During the flush of an ORM: the lines that flush, and the lines that changed the objects.
+flushed = contextvars.ContextVar("idemproof_flush", default=(None, None))
 
 
 def is_on():
@@ -57,7 +59,9 @@ def origin():
                 break
             if in_project(name):
                 frames.append({"file": in_project(name), "line": frame.f_lineno})
-    return frames[:FRAMES_MAX] or carried.get()
+    frames = frames[:FRAMES_MAX] or carried.get()
+    flush, change = flushed.get()
+    return change if frames == flush else frames
 
 
 def write(**entry):
