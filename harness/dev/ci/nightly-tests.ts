@@ -56,6 +56,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
  * draws one that runs: its tests must be stable, and cost about the same.
  */
 export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
+  "harness/cli/lines.integration": [["about a repeat names its line", "has no line with start.lines: false"]],
   "harness/init/journeys/journeys.integration": [
     ["that fails ends init", "that hangs ends init", "that sends nothing ends init"],
   ],

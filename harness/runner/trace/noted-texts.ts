@@ -18,21 +18,23 @@ export interface Sent {
 
 export interface NotedSent extends Sent, Pick<TracedStatement, "kind" | "reads"> {
   readonly note: SentNote;
+  /** False for what no trace shows, such as a setting. */
+  readonly isTold: boolean;
 }
 
 type SentNote = Exclude<LineNote, { kind: "rows" }>;
 
-/** Leaves out what no trace shows, such as settings. Each source still has all frames of its note. */
+/** Each source still has all frames of its note. */
 export function notedTexts(notes: readonly LineNote[], redact: (text: string) => string): readonly NotedSent[] {
   const readers = new Map([...new Set(notes.map(({ pid }) => pid))].map((pid) => [pid, redisCommandReader()]));
   return withFetchedRows(notes).flatMap((note): readonly NotedSent[] => {
     const sent = { note, source: note.frames };
-    const told = (statements: readonly Statement[], identity: string) =>
-      statements.filter(isTold).map((one) => ({ ...sent, ...described(one, identity, redact) }));
-    if (note.kind === "redis") return told(readers.get(note.pid)?.(note.text) ?? [], "");
-    if (note.kind !== "call") return told(sqlStatements(note.kind, note.text), note.text);
+    const all = (statements: readonly Statement[], identity: string) =>
+      statements.map((one) => ({ ...sent, isTold: isTold(one), ...described(one, identity, redact) }));
+    if (note.kind === "redis") return all(readers.get(note.pid)?.(note.text) ?? [], "");
+    if (note.kind !== "call") return all(sqlStatements(note.kind, note.text), note.text);
     const text = note.text.replace(/ \w+:\/\/[^/]*/, " ").replace(/\?.*/, "");
-    return [{ ...sent, text, kind: "none", reads: [], writes: [] }];
+    return [{ ...sent, text, isTold: true, kind: "none", reads: [], writes: [] }];
   });
 }
 

@@ -6,7 +6,10 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { LineHook } from "../../environment/lines/line-hook.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";
+import { startRedis } from "../../stores/redis/redis.ts";
 import { SentLines } from "./sent-lines.ts";
+
+const NODE_PATH = join(import.meta.dirname, "../../../../node_modules");
 
 const FILES = {
   "db.cjs": `const pool = new (require("pg").Pool)({ connectionString: process.env.URL, max: 1 });
@@ -51,7 +54,7 @@ test("requests that wait for one connection keep their own lines, and a query wr
   const directory = await temporaryFiles(FILES);
   await using reaper = new Reaper();
   const { url } = await startPostgres(reaper, directory);
-  const env = { URL: url, NODE_PATH: join(import.meta.dirname, "../../../../node_modules") };
+  const env = { URL: url, NODE_PATH };
   expect(await sentBy(reaper, directory, "node app.mjs", env)).toEqual([
     "GET /rates: app.mjs:9, called from app.mjs:5",
     "POST /charges: app.mjs:6, called from app.mjs:2",
@@ -92,5 +95,45 @@ test("generated code, a middleware, a compiled await, and the start of a library
     "GET /lazy: ",
     "GET /poll: ",
     "GET /wrapped: app.cjs:8",
+  ]);
+});
+
+test("a command of Redis has its line, and a transaction has that of its exec", async () => {
+  const directory = await temporaryFiles({
+    "app.cjs": `require("@redis/client").createClient({ url: process.env.URL }).connect().then(async (redis) => {
+      await redis.get("lock:17");
+      await redis.multi().incr("total").exec();
+      process.exit();
+    });`,
+  });
+  await using reaper = new Reaper();
+  const { url } = await startRedis(reaper, directory, { secrets: [], signal: new AbortController().signal });
+  expect(await sentBy(reaper, directory, "node app.cjs", { URL: url, NODE_PATH })).toEqual([
+    "get lock:?: app.cjs:2",
+    "multi; incr total; exec: app.cjs:3",
+  ]);
+});
+
+test("a query that Prisma sends in a later tick has its line, unless two lines share that tick", async () => {
+  const directory = await temporaryFiles({
+    "node_modules/@prisma/client/runtime/client.js": `const batch = [];
+      const send = () => batch.splice(0).map((one) => one());
+      exports.find = (path) => new Promise((done) => {
+        const call = () => require("http").get({ socketPath: "none", path }).on("error", done);
+        if (batch.push(call) === 1) process.nextTick(send);
+      });`,
+    "app.cjs": `const { find } = require("@prisma/client/runtime/client.js");
+      find("/first").then(async () => {
+        await find("/alone");
+        find("/one");
+        find("/other");
+      });`,
+  });
+  await using reaper = new Reaper();
+  expect(await sentBy(reaper, directory, "node app.cjs", {})).toEqual([
+    "GET /alone: app.cjs:3",
+    "GET /first: ",
+    "GET /one: ",
+    "GET /other: ",
   ]);
 });

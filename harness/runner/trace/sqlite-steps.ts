@@ -21,8 +21,8 @@ export function sqliteSteps(sent: readonly NotedSent[], others: readonly Heard[]
     others.reduce((last, { step }) => Math.max(last, step.type === "call" ? 0 : step[field]), 0);
   const [connections, connectionsBefore] = [new Map<string, Connection>(), lastOf("connection")];
   let transactions = lastOf("transaction");
-  return sent.flatMap(({ note, text, kind, reads, writes, source }, index): Heard | [] => {
-    if (note.kind !== "sqlite") return [];
+  return sent.flatMap(({ note, isTold, text, kind, reads, writes, source }, index): Heard | [] => {
+    if (note.kind !== "sqlite" || !isTold) return [];
     const id = `${note.pid} ${note.connection}`;
     const connection = connections.get(id) ?? { number: connectionsBefore + connections.size + 1 };
     connections.set(id, connection);

@@ -56,8 +56,7 @@ def psycopg2(module):
         class Connection(base):
             def cursor(self, name=None, cursor_factory=None, *args, **kwargs):
                 given = cursor_factory or self.cursor_factory or module.extensions.cursor
-                is_noted = isinstance(given, type) and is_on()
-                return super().cursor(name, cursor_class(given) if is_noted else given, *args, **kwargs)
+                return super().cursor(name, cursor_class(given) if isinstance(given, type) else given, *args, **kwargs)
 
         return _connect(dsn, connection_factory=Connection, **options)
 

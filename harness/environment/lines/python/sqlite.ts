@@ -87,7 +87,7 @@ def sqlite(module):
         __exit__ = ending("__exit__", lambda error, *_: "rollback" if error else "commit")
 
         def cursor(self, factory=module.Cursor):
-            return plain.cursor(self, cursor_class(factory) if isinstance(factory, type) and is_on() else factory)
+            return plain.cursor(self, cursor_class(factory) if isinstance(factory, type) else factory)
 
     # The methods of the service's own class run first.
     @functools.lru_cache(None)
