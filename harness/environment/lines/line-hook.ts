@@ -86,10 +86,14 @@ export class LineHook implements Disposable {
       return await start();
     } catch (error) {
       if (!isHooked || !(error instanceof Failure) || error.service?.at !== "start") throw error;
+      const namesHook = NAMES_HOOK.test(error.log ?? "");
       // A second wait would double the time to the message about a slow service.
-      if (error.service.isLate && !NAMES_HOOK.test(error.log ?? "")) throw error;
+      if (error.service.isLate && !namesHook) throw error;
       this.#isLeftOut = true;
-      const started = await start();
+      // The second message has the log of both starts.
+      const started = await start().catch((second: unknown) =>
+        Promise.reject(second instanceof Failure && !namesHook ? error : second),
+      );
       sayLeftOut("the service");
       return started;
     }

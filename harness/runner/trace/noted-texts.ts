@@ -31,7 +31,7 @@ export function notedTexts(notes: readonly LineNote[], redact: (text: string) =>
     const sent = { note, source: note.frames };
     const all = (statements: readonly Statement[], identity: string) =>
       statements.map((one) => ({ ...sent, isTold: isTold(one), ...described(one, identity, redact) }));
-    if (note.kind === "redis") return all(readers.get(note.pid)?.(note.text) ?? [], "");
+    if (note.kind === "redis") return all(readers.get(note.pid)?.(note.text).filter(isTold) ?? [], "");
     if (note.kind !== "call") return all(sqlStatements(note.kind, note.text), note.text);
     const text = note.text.replace(/ \w+:\/\/[^/]*/, " ").replace(/\?.*/, "");
     return [{ ...sent, text, isTold: true, kind: "none", reads: [], writes: [] }];
