@@ -78,6 +78,10 @@ export function testRestoring(subjectOf: () => Subject, { isSql = false } = {}):
 
   if (!isSql) return;
 
+  proves("a table names the columns of its unique keys", async (_, { tables }) => {
+    expect(tables.get("passes")?.unique?.toSorted()).toEqual(["code", "day", "member"]);
+  });
+
   proves("the next id follows its counter", async ({ store, nextId }, first) => {
     const usual = Number(await nextId?.());
     await store.write({ ...first, counters: new Map([...first.counters].map(([name, next]) => [name, next + 1000n])) });

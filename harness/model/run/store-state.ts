@@ -9,6 +9,8 @@ export interface TableState {
   readonly rows: ReadonlyMap<string, Row>;
   /** The columns that identify a row. */
   readonly key: readonly string[];
+  /** The columns of its other unique keys. */
+  readonly unique?: readonly string[];
   /** What its schema says. A column of whole numbers that is no foreign key is left out. */
   readonly types?: Readonly<Record<string, ColumnType>>;
   /** Its rows are the calls that this dependency has executed at one route. */

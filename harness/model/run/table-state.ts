@@ -7,6 +7,7 @@ export function tableOf(
   key: readonly string[],
   before?: TableState,
   types?: TableState["types"],
+  unique: readonly string[] = [],
 ): TableState {
   if (before !== undefined && areSameRows(rows, rowsOf(before))) return before;
   const byId = new Map<string, Row>();
@@ -18,7 +19,7 @@ export function tableOf(
     // Two keys have the same text if their values contain commas.
     byId.set(key.length > 0 && count === 1 ? id : `${id}#${count}`, row);
   }
-  return { rows: byId, key, ...(types && { types }) };
+  return { rows: byId, key, ...(types && { types }), ...(unique.length > 0 && { unique }) };
 }
 
 export function rowsOf(table: TableState | undefined): readonly Row[] {

@@ -17,6 +17,7 @@ const SCHEMA = String.raw`
   create table items (order_id int, name text, foreign key (order_id) references orders (id) on delete cascade);
   create table many (id bigint primary key, n int);
   create table audit (n serial);
+  create table passes (member int, day datetime, code int unique, at datetime, unique (member, day), index (at));
   create table still as select 1 as n;
   /*M! create sequence numbers */;
   create trigger note after insert on orders for each row insert into audit values ();

@@ -11,6 +11,7 @@ export interface Column extends TypedColumn {
 export interface RestoredTable {
   readonly name: string;
   readonly key: readonly string[];
+  readonly unique: readonly string[];
   readonly columns: readonly Column[];
   /** In the order in which they fire. */
   readonly triggers: readonly string[];
@@ -20,6 +21,8 @@ const GENERATED = `select table_name as owner, column_name as name from informat
   where table_schema = database() and generation_expression <> ''`;
 const REFERENCES = `select table_name as owner, column_name as name from information_schema.key_column_usage
   where table_schema = database() and referenced_table_name is not null`;
+const UNIQUE = `select distinct table_name as owner, column_name as name from information_schema.statistics
+  where table_schema = database() and non_unique = 0 and index_name <> 'PRIMARY' and column_name is not null`;
 const TRIGGERS = `select event_object_table as owner, trigger_name as name from information_schema.triggers
   where trigger_schema = database() order by action_order`;
 const BYTES = /^(\w*(binary|blob|point|linestring|polygon)|geom\w+|vector)\b/;
@@ -30,10 +33,11 @@ export async function readSchema(session: MysqlSession): Promise<readonly Restor
     return (table: string) => byTable.get(table)?.map(({ name }) => String(name)) ?? [];
   };
   const [generatedOf, triggersOf] = [await namesBy(GENERATED), await namesBy(TRIGGERS)];
-  const referencesOf = await namesBy(REFERENCES);
+  const [referencesOf, uniqueOf] = [await namesBy(REFERENCES), await namesBy(UNIQUE)];
   return [...(await storedTables(session))].map(([table, { shape, types }]) => ({
     name: table,
     key: shape.primaryKey,
+    unique: uniqueOf(table),
     columns: [...types].map(([name, type]) => ({
       name,
       type,

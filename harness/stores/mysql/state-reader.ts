@@ -58,7 +58,7 @@ export class StateReader {
       const state =
         known?.mark === mark
           ? known.state
-          : tableOf(await this.#fetch(table), table.key, known?.state, typesOf(table.columns));
+          : tableOf(await this.#fetch(table), table.key, known?.state, typesOf(table.columns), table.unique);
       this.#known.set(table.name, { mark, state });
       tables.set(table.name, state);
     }

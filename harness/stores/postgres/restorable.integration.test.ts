@@ -16,6 +16,8 @@ const SCHEMA = String.raw`
   create table part1 partition of parts for values with (modulus 2, remainder 1);
   create table pairs (a text, b text, primary key (a, b));
   create table audit (n serial);
+  create table passes (member int, day timestamptz, code int, at timestamptz, unique (member, day));
+  create unique index on passes (code) include (at) where at is null; create index on passes (at);
   create table still as select 1 as n;
   create function note() returns trigger language plpgsql as 'begin insert into audit default values; return null; end';
   create trigger note after insert or delete on orders for each row execute function note();

@@ -10,6 +10,7 @@ export interface RestoredTable {
   /** For `from`: with its partitions, and without the tables that inherit from it. */
   readonly source: string;
   readonly key: readonly string[];
+  readonly unique: readonly string[];
   readonly columns: readonly (TypedColumn & { quoted: string; isGenerated: boolean })[];
   /** Statements for the triggers that fire even in a replica's session. */
   readonly triggers: readonly { off: string; on: string }[];
@@ -40,6 +41,9 @@ const TABLES = `
   select ${NAMES}, format('%s %I.%I', case relkind when 'r' then 'only' end, nspname, relname) as source,
     array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
       where conrelid = t.oid and contype = 'p' order by attnum) as key,
+    array(select distinct attname::text from pg_index
+      join pg_attribute on attrelid = indrelid and attnum = any(indkey[0:indnkeyatts - 1])
+      where indrelid = t.oid and indisunique and not indisprimary) as unique,
     array(select json_build_object('name', attname, 'quoted', quote_ident(attname),
         'type', format_type(atttypid, atttypmod), 'isGenerated', attgenerated <> '',
         'isReference', exists(select from pg_constraint where conrelid = t.oid and contype = 'f' and attnum = any(conkey)))

@@ -97,7 +97,7 @@ export class StateReader {
       let state = this.#tables.get(name);
       if (state === undefined || this.#known.get(name)?.mark !== mark) {
         const fetched = mark === "" ? new Map<string, Row>() : await this.#readRows(table);
-        state = tableOf([...fetched.values()], key, state, typesOf(table.columns));
+        state = tableOf([...fetched.values()], key, state, typesOf(table.columns), table.unique);
         const rows = rowsOf(state);
         known.set(name, { mark, rows: new Map([...fetched.keys()].map((version, n) => [version, rows[n] as Row])) });
       }

@@ -11,6 +11,8 @@ const SCHEMA = `
   create table items (order_id references orders on delete cascade, name);
   create table pairs (a, b, primary key (a, b)) without rowid;
   create table audit (n integer primary key);
+  create table passes (member, day, code, at, unique (member, day));
+  create unique index codes on passes (code) where at is null; create index times on passes (at);
   create table still (order_id references orders on delete cascade);
   create virtual table search using fts5(words);
   create trigger if not exists "a note" after insert on orders begin insert into audit values (null); end;

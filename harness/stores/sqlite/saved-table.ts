@@ -12,6 +12,7 @@ export interface RestoredTable {
   /** Without generated columns. */
   readonly columns: readonly string[];
   readonly key: readonly string[];
+  readonly unique: readonly string[];
   readonly types: TableState["types"];
   readonly hasRowid: boolean;
   /** It holds the index of a virtual table, or the automatic ids. It is restored, but not compared. */
@@ -27,7 +28,9 @@ export interface SavedTable extends RestoredTable {
 export const SEQUENCES = "sqlite_sequence";
 
 export const SCHEMA = String.raw`select t.name, c.name, c.pk, t.wr, t.type, c.type,
-    exists(select 1 from pragma_foreign_key_list(t.name, 'watched') f where f."from" = c.name)
+    exists(select 1 from pragma_foreign_key_list(t.name, 'watched') f where f."from" = c.name),
+    exists(select 1 from pragma_index_list(t.name, 'watched') i, pragma_index_info(i.name, 'watched') k
+      where i."unique" and i.origin <> 'pk' and k.name = c.name)
   from (select * from pragma_table_list where schema = 'watched' and type in ('table', 'shadow')
     and (name not like 'sqlite\_%' escape '\' or name = '${SEQUENCES}') and name <> 'idemproof_writes') t,
   pragma_table_info(t.name, 'watched') c order by t.name, c.cid`;
@@ -37,6 +40,7 @@ export function tablesIn(schema: readonly TextRow[]): readonly RestoredTable[] {
     name,
     columns: own.map(([, column]) => String(column)),
     key: own.flatMap(([, column, place]) => (place === "0" ? [] : String(column))),
+    unique: own.flatMap((row) => (row.at(-1) === "1" ? String(row[1]) : [])),
     types: typesOf(
       own.map(([, column, , , , type, refers]) => ({
         name: String(column),
@@ -62,7 +66,7 @@ export function savedTable(table: RestoredTable, content: string, before: SavedT
   const rows = cellsIn(content).map((cells) =>
     Object.fromEntries(table.columns.map((column, at) => [column, textOf(cells[at] ?? "NULL")])),
   );
-  return { ...table, content, state: tableOf(rows, table.key, before?.state, table.types) };
+  return { ...table, content, state: tableOf(rows, table.key, before?.state, table.types, table.unique) };
 }
 
 export function inserting(table: SavedTable, edited: ReadonlyMap<Row, Row>): readonly string[] {

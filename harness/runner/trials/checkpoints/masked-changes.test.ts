@@ -45,12 +45,12 @@ test("secrets and personal texts are hashed", () => {
 
 test.each([
   ["2030-05-05 12:00:00.123456+00", "2030-05-05 11:58:55.123456+00"],
-  ["2030-05-05T14:00:00+02:00", "2030-05-05T13:58:55+02:00"],
+  ["2030-05-05T14:00:30+02:00", "2030-05-05T13:59:25+02:00"],
   [`${beganMs + 7}`, `${beganMs - 64_993}`],
-  [`{"until":${beganMs / 1000}}`, `{"until":${beganMs / 1000 - 65}}`],
+  [`{"until":${beganMs / 1000 + 30}}`, `{"until":${beganMs / 1000 - 35}}`],
   ["2030-06-05 12:00:00", "2030-06-05 12:00:00"],
   ["paid at 2030-05-05 12:00:00", "paid at 2030-05-05 12:00:00"],
 ])("%s is %s when it is 65 s older", (at, older) => {
-  const shift = { seconds: -65, since: undefined, isDeep: true, moves: (ms: number) => ms === beganMs };
+  const shift = { seconds: -65, since: undefined, isDeep: true, moves: (ms: number) => Math.abs(ms - beganMs) < 60_000 };
   expect(withShiftedTimes(stateOf({ id: "1", at }), shift)).toMatchObject(stateOf({ id: "1", at: older }));
 });

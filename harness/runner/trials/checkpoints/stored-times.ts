@@ -8,6 +8,8 @@ export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
 const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
 const SECONDS_DIGITS = 10;
+/** In every time zone, an hour begins at a multiple of this. */
+const QUARTER_HOUR_MS = 900_000;
 
 export interface TimeShift {
   readonly seconds: number;
@@ -37,16 +39,28 @@ function shiftedTable(table: TableState, old: TableState | undefined, shift: Tim
   if (table === old || table.dependency !== undefined) return table;
   const changed = [...table.rows].flatMap(([id, row]): (readonly [string, Row])[] => {
     const cells = Object.entries(row).flatMap(([column, value]) => {
-      if (value === null || value === old?.rows.get(id)?.[column] || table.key.includes(column)) return [];
+      if (value === null || value === old?.rows.get(id)?.[column] || isIdentity(table, column)) return [];
       const pattern = shift.isDeep && value.startsWith("{") ? TIME_IN_JSON : WHOLE_TIME;
       const moved = value.replace(pattern, (time) =>
-        shift.moves(epochMsOf(time)) ? shifted(time, shift.seconds) : time,
+        shift.moves(epochMsOf(time)) && !isEdgeOfPeriod(time) ? shifted(time, shift.seconds) : time,
       );
       return moved === value ? [] : [[column, moved] as const];
     });
     return cells.length === 0 ? [] : [[id, { ...row, ...Object.fromEntries(cells) }]];
   });
   return changed.length === 0 ? table : { ...table, rows: new Map([...table.rows, ...changed]) };
+}
+
+/** The service finds a row by such a column, so another value there makes it another row. */
+function isIdentity({ key, unique, types }: TableState, column: string): boolean {
+  return key.includes(column) || unique?.includes(column) === true || types?.[column] === "id";
+}
+
+/** A full hour or a midnight, or the last moment before it, names a period. No clock reading is so round. */
+function isEdgeOfPeriod(time: string): boolean {
+  const fraction = time.includes(":") ? (/\.(\d+)/.exec(time)?.[1] ?? "") : time.slice(SECONDS_DIGITS).replace(".", "");
+  const ms = epochMsOf(time) % QUARTER_HOUR_MS;
+  return (ms === 0 && /^0*$/.test(fraction)) || (ms === QUARTER_HOUR_MS - 1000 && /^9*0*$/.test(fraction));
 }
 
 /** The form, the fraction, and the zone stay. */
