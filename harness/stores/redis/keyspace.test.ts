@@ -18,3 +18,15 @@ test("under a load, it forgets old keys and keeps those that are still written",
   expect(keys.find("recent")?.order.length).toBe(keys.find("recent")?.rows.size);
   expect(keys.find("balance:1")?.rows.get("")?.["value"]).toBe("1000");
 });
+
+test("under any prefix, a job of BullMQ is a row, and the keys that follow from it are none", () => {
+  const keys = new Keyspace([], 100);
+  const tablesOf = (...lines: string[]): string[] => {
+    for (const line of lines) apply(keys, line.split(" "), 0);
+    return [...new Set(keys.takeChanges().map(({ table }) => table.name))];
+  };
+  tablesOf("INCR {shop}:pay:id", "HSET {shop}:pay:meta opts.maxLenEvents 10000");
+  expect(tablesOf("INCR {shop}:pay:id", "LPUSH {shop}:pay:wait a", "SET {shop}:pay:a:lock x")).toEqual([]);
+  expect(tablesOf("HSET {shop}:pay:a name book data {} opts {} timestamp 1")).toEqual(["redis:{shop}:pay:*"]);
+  expect(tablesOf("INCR {shop}:invoices:id")).toEqual(["redis:{shop}:invoices:id"]);
+});

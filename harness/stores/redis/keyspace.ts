@@ -5,7 +5,7 @@
 import { REDIS_TABLE } from "../../model/run/writes.ts";
 import type { RowChange, TableShape, Values } from "../../probes/tables/change-log.ts";
 import { KeyPatterns } from "./key-patterns.ts";
-import { queueKeyOf } from "./queue-keys.ts";
+import { QueueKeys } from "./queue-keys.ts";
 
 export type KeyType = "number" | "string" | "hash" | "list" | "set" | "zset" | "stream";
 
@@ -42,6 +42,7 @@ export class Keyspace {
   /** From the least recently written to the most. By database and key. */
   readonly #entries = new Map<string, Entry>();
   readonly #tables = new Map<string, Table>();
+  readonly #queues = new QueueKeys();
   readonly #rowsMax: number;
   #rows = 0;
   #items = 0;
@@ -85,9 +86,10 @@ export class Keyspace {
     return undefined;
   }
 
-  /** Creates it if it is new. */
-  open(key: string, type: KeyType): Entry {
-    const entry = this.find(key) ?? this.#newEntry(key, type);
+  /** Creates it if it is new. `fields`: those that a command gives to a hash. */
+  open(key: string, type: KeyType, fields: readonly string[] = []): Entry {
+    if (this.#queues.learn(key, fields, (other) => this.find(other) !== undefined)) this.#forgetBookkeeping();
+    const entry = this.find(key) ?? this.#newEntry(key, type, fields);
     this.#entries.delete(`${this.database} ${key}`);
     this.#entries.set(`${this.database} ${key}`, entry);
     return entry;
@@ -161,10 +163,18 @@ export class Keyspace {
     this.#rows = 0;
   }
 
-  #newEntry(key: string, type: KeyType): Entry {
-    const ofQueue = queueKeyOf(key, type);
-    // The id of a job may be any word.
-    const usual = ofQueue === "job" && type === "hash" ? key.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : key;
+  /** The keys that a queue wrote before it was known have looked like data. */
+  #forgetBookkeeping(): void {
+    for (const [name, { key, type, table, rows }] of this.#entries) {
+      if (table === null || this.#queues.kindOf(key, type) !== "bookkeeping") continue;
+      this.#rows -= rows.size;
+      this.#entries.delete(name);
+    }
+  }
+
+  #newEntry(key: string, type: KeyType, fields: readonly string[] = []): Entry {
+    const ofQueue = this.#queues.kindOf(key, type, fields);
+    const usual = ofQueue === "job" && type === "hash" ? this.#queues.usualJobKey(key) : key;
     const table = ofQueue === "bookkeeping" ? null : this.#tableOf(this.patterns.patternOf(usual, type), type);
     return { key, type, table, hasJobs: ofQueue === "job", rows: new Map(), order: [], expiresAt: null };
   }

@@ -9,8 +9,13 @@ type QueueKey = "job" | "bookkeeping";
 
 const BULL_OWN = new RegExp(
   ":(id|meta|meta-paused|wait|paused|active|completed|failed|delayed|delay|priority|prioritized|pc|marker|events|stalled|" +
-    "stalled-check|limiter|repeat|waiting-children|lock|logs|dependencies|processed)$|:(metrics|de|repeat):",
+    "stalled-check|limiter|repeat|waiting-children|lock|logs|dependencies|processed|unsuccessful)$|:(metrics|de|repeat|limiter):",
 );
+const BULL_DEFAULT = /^\{?bull(mq)?\}?:[^:]*(?=:|$)/;
+/** Each job of Bull and BullMQ has them. */
+const BULL_JOB_FIELDS = ["data", "opts", "timestamp"];
+/** The scripts of a worker name one of these, beside other keys of their queue. */
+const BULL_SCRIPT_KEY = /:(wait|meta|meta-paused|marker|stalled|stalled-check)$/;
 /** Celery and Kombu, Sidekiq, and RQ. Their jobs are the items of a list. */
 const OTHERS_OWN = new RegExp(
   "(^|[:_])(_kombu\\.|unacked(_index|_mutex)?$|celery-task(set)?-meta-|chord-unlock-)|\\.celery\\.pidbox|" +
@@ -19,24 +24,71 @@ const OTHERS_OWN = new RegExp(
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
 /** Redis removes such a key with its last job. Celery's workers also hold the jobs that are to run later. */
-const DUE_JOBS = /^\{?bull.*:(wait|active|prioritized)$|(^|[:_])unacked$|^rq:wip:|^asynq:.*:(pending|active)$/;
-const DELAYED_JOBS = /^\{?bull.*:delayed$|^rq:scheduled:|^(retry|schedule)$|^asynq:.*:(retry|scheduled)$/;
+const DUE_JOBS = /(^|[:_])unacked$|^rq:wip:|^asynq:.*:(pending|active)$/;
+const DELAYED_JOBS = /^rq:scheduled:|^(retry|schedule)$|^asynq:.*:(retry|scheduled)$/;
 
-/** Undefined: no known queue has any of these keys. */
-export function jobStateOf(keys: readonly (readonly [key: string, type: string])[]): JobState | undefined {
-  const ofQueues = keys.filter(([key, type]) => queueKeyOf(key, type) !== null);
-  if (ofQueues.length === 0) return undefined;
-  // A Celery worker may take its jobs from a list with any name.
-  const isJobList = (key: string) =>
-    JOB_LIST.test(key) || ofQueues.some(([one]) => one.endsWith(`_kombu.binding.${key}`));
-  if (keys.some(([key, type]) => DUE_JOBS.test(key) || (type === "list" && isJobList(key)))) return "due";
-  return keys.some(([key]) => DELAYED_JOBS.test(key)) ? "delayed" : "none";
+/** Bull and BullMQ take any prefix, so their queues are known by what the keys of one server have shown so far. */
+export class QueueKeys {
+  /** With their prefixes, such as `{shop}:orders`. */
+  readonly #queues = new Set<string>();
+
+  /** `fields`: those of a hash. `has`: does the server hold that key? True: this key has shown a new queue. */
+  learn(key: string, fields: readonly string[], has: (key: string) => boolean): boolean {
+    const queue = this.#queueOf(key) === undefined ? queueShownBy(key, fields, has) : undefined;
+    if (queue !== undefined) this.#queues.add(queue);
+    return queue !== undefined;
+  }
+
+  /** Null: no known queue has this key. */
+  kindOf(key: string, type: string, fields: readonly string[] = []): QueueKey | null {
+    if (BULL_DEFAULT.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";
+    // The service may keep its own data under a prefix that it has chosen.
+    const queue = this.#queueOf(key);
+    if (queue !== undefined && BULL_OWN.test(key.slice(queue.length))) return "bookkeeping";
+    if (queue !== undefined && isBullJob(fields)) return "job";
+    if (key.startsWith("asynq:")) return key.includes("}:t:") ? "job" : "bookkeeping";
+    if (OTHERS_OWN.test(key)) return "bookkeeping";
+    return type === "list" && JOB_LIST.test(key) ? "job" : null;
+  }
+
+  /** The id of a job may be any word, so one key stands for all jobs of its queue. */
+  usualJobKey(key: string): string {
+    const queue = this.#queueOf(key);
+    return queue === undefined ? key.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : `${queue}:1`;
+  }
+
+  /** Undefined: no known queue has any of these keys. */
+  jobStateOf(keys: readonly (readonly [key: string, type: string])[]): JobState | undefined {
+    const ofQueues = keys.filter(([key, type]) => this.kindOf(key, type) !== null);
+    if (ofQueues.length === 0) return undefined;
+    // A Celery worker may take its jobs from a list with any name.
+    const isJobList = (key: string) =>
+      JOB_LIST.test(key) || ofQueues.some(([one]) => one.endsWith(`_kombu.binding.${key}`));
+    const hasBull = (end: RegExp) => ofQueues.some(([key]) => end.test(key) && this.#queueOf(key) !== undefined);
+    const isDue = keys.some(([key, type]) => DUE_JOBS.test(key) || (type === "list" && isJobList(key)));
+    if (isDue || hasBull(/:(wait|active|prioritized)$/)) return "due";
+    return hasBull(/:delayed$/) || keys.some(([key]) => DELAYED_JOBS.test(key)) ? "delayed" : "none";
+  }
+
+  #queueOf(key: string): string | undefined {
+    return BULL_DEFAULT.exec(key)?.[0] ?? [...this.#queues].find((queue) => key.startsWith(`${queue}:`));
+  }
 }
 
-/** Null: no known queue has this key. */
-export function queueKeyOf(key: string, type: string): QueueKey | null {
-  if (/^\{?bull(mq)?\}?:/.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";
-  if (key.startsWith("asynq:")) return key.includes("}:t:") ? "job" : "bookkeeping";
-  if (OTHERS_OWN.test(key)) return "bookkeeping";
-  return type === "list" && JOB_LIST.test(key) ? "job" : null;
+/** For the keys of one command of a worker. */
+export function namesQueue(keys: readonly string[]): boolean {
+  const [known, ofBull] = [new QueueKeys(), new Set(keys.filter((key) => BULL_OWN.test(key)))];
+  const isBullScript = ofBull.size > 1 && keys.some((key) => BULL_SCRIPT_KEY.test(key));
+  return isBullScript || keys.some((key) => known.kindOf(key, "") !== null);
+}
+
+function queueShownBy(key: string, fields: readonly string[], has: (key: string) => boolean): string | undefined {
+  if (key.endsWith(":stalled-check") || (key.endsWith(":meta") && fields.includes("opts.maxLenEvents")))
+    return key.slice(0, key.lastIndexOf(":"));
+  if (!isBullJob(fields)) return undefined;
+  return [...key.matchAll(/:/g)].map(({ index }) => key.slice(0, index)).findLast((queue) => has(`${queue}:id`));
+}
+
+function isBullJob(fields: readonly string[]): boolean {
+  return BULL_JOB_FIELDS.every((field) => fields.includes(field));
 }

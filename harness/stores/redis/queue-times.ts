@@ -5,6 +5,8 @@ import type { Command, SavedKey } from "./saved-key.ts";
 const UNITS_PER_MS = [0.001, 1, 4096];
 /** A score that is further from now is no lease and no retry. */
 const NEAR_MS = 25 * 3_600_000;
+/** For each group of a stream. A script blocks the server. */
+const PENDING_MAX = 10_000;
 
 /** The commands that make the times in a sorted set older. */
 export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms: number): readonly Command[] {
@@ -14,3 +16,17 @@ export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms:
     return at % 2 === 0 || unit === undefined ? [] : [["zincrby", name, String(-ms * unit), String(items[at - 1])]];
   });
 }
+
+/**
+ * A script that adds `ARGV[3]` milliseconds to the idle time of each pending entry of the stream `ARGV[2]`, in the
+ * database `ARGV[1]`. XAUTOCLAIM and XCLAIM take an entry over by that time.
+ */
+export const AGE_PENDING = `
+  redis.call('select', ARGV[1])
+  if redis.call('type', ARGV[2]).ok ~= 'stream' then return end
+  for _, group in ipairs(redis.call('xinfo', 'groups', ARGV[2])) do
+    for _, entry in ipairs(redis.call('xpending', ARGV[2], group[2], '-', '+', ${PENDING_MAX})) do
+      local id, consumer, idle, deliveries = unpack(entry)
+      redis.call('xclaim', ARGV[2], group[2], consumer, 0, id, 'idle', idle + ARGV[3], 'retrycount', deliveries, 'justid')
+    end
+  end`;

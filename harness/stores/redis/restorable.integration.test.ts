@@ -77,3 +77,27 @@ test("the locks and retries of job queues age", async () => {
   await run("rpush bull:pay:active 1");
   expect((await store.read()).jobs).toBe("due");
 });
+
+test.each([
+  ["BullMQ", "{shop}:pay", "hset {shop}:pay:meta opts.maxLenEvents 10000"],
+  ["Bull", "app:jobs:{pay}", "set app:jobs:{pay}:stalled-check 1"],
+  ["a queue without a worker", "q:pay", "ping"],
+])("%s is known by its keys under any prefix, and the data beside it is compared", async (_, queue, mark) => {
+  await run(`flushall; ${mark}; incr ${queue}:id; rpush ${queue}:wait a; incr ${queue}:total; incr invoices:id;
+    hset ${queue}:a name book data {} opts {} timestamp 1 atm 1; hset ${queue}:7 amount 5; hset invoices:meta version 2`);
+  const { tables, jobs } = await store.read();
+  const rows = [...tables.values()].flatMap((table) => [...table.rows.values()]);
+  expect(rows.map(({ key }) => key).sort()).toEqual(
+    [`${queue}:7`, `${queue}:a`, `${queue}:total`, "invoices:id", "invoices:meta"].sort(),
+  );
+  expect(rows.flatMap((row) => row["amount"] ?? row["atm"] ?? [])).toEqual(["5"]);
+  expect(jobs).toBe("due");
+});
+
+test("a pending entry of a stream ages, and keeps its consumer and its count of deliveries", async () => {
+  await run(`flushall; select 2; xgroup create orders bookers 0 mkstream; xadd orders 1-1 a b;
+    xreadgroup group bookers one streams orders >`);
+  for (const agedMs of [65_000, 35_000]) await store.write({ ...(await store.read()), agedMs });
+  const [pending] = await run("xpending orders bookers - + 9; select 0");
+  expect(pending).toMatch(/one\s+:1\d{5}\s+:1$/);
+});

@@ -3,10 +3,19 @@ import type { RestorableStore, Row, StoreState } from "../../model/run/store-sta
 import { editedRows, NO_TABLES, tablesOf } from "../restoring.ts";
 import { RedisConnection } from "./connection.ts";
 import { KeyPatterns } from "./key-patterns.ts";
-import { jobStateOf } from "./queue-keys.ts";
-import { ageingOf } from "./queue-times.ts";
+import { QueueKeys } from "./queue-keys.ts";
+import { AGE_PENDING, ageingOf } from "./queue-times.ts";
 import { VARIABLE } from "./redis.ts";
-import { type Command, editsOf, type FoundKey, type KeyContent, type SavedKey, savedKey } from "./saved-key.ts";
+import {
+  type Command,
+  editsOf,
+  type FoundKey,
+  fieldNamesOf,
+  type KeyContent,
+  type SavedKey,
+  savedKey,
+  shown,
+} from "./saved-key.ts";
 
 /** A line of JSON for each key. It leaves out the content whose digest is in ARGV. PEXPIRETIME needs Redis 7. */
 const READ = String.raw`
@@ -59,6 +68,7 @@ export async function openRestorable(url: string): Promise<RestorableStore | str
 class RestorableKeys implements RestorableStore {
   readonly #connection: RedisConnection;
   readonly #patterns = new KeyPatterns([]);
+  readonly #queues = new QueueKeys();
   readonly #tableNames = new Map<string, string>();
   #keys: Saved["keys"] = new Map();
   #joined = NO_TABLES;
@@ -69,6 +79,7 @@ class RestorableKeys implements RestorableStore {
 
   async read(): Promise<StoreState> {
     const found = (await this.#find()).map((key) => [`${key.database} ${key.name}`, key] as const);
+    this.#learnQueues(new Map(found));
     const keys = found
       .sort(([one], [other]) => (one < other ? -1 : 1))
       .map(([id, key]) => [id, this.#saved(id, key)] as const);
@@ -77,7 +88,7 @@ class RestorableKeys implements RestorableStore {
       [this.#keys, this.#joined] = [new Map(keys), tablesOf(parts, this.#joined.tables)];
     }
     const hidden: Saved = { keys: this.#keys, exact: this.#joined.exact, atMs: Date.now() };
-    const jobs = jobStateOf(keys.map(([, { name, content }]) => [name, content.type]));
+    const jobs = this.#queues.jobStateOf(keys.map(([, { name, content }]) => [shown(name), content.type]));
     return {
       tables: this.#joined.tables,
       counters: new Map(),
@@ -102,6 +113,9 @@ class RestorableKeys implements RestorableStore {
       if (expiresMs >= 0) commands.push(["pexpireat", key.name, String(expiresMs)]);
     }
     if (commands.length > 0) await this.#connection.ask("EVAL", WRITE, "0", JSON.stringify(commands));
+    for (const { database, name, content } of agedMs > 0 ? keys.values() : [])
+      if (content.type === "stream")
+        await this.#connection.ask("EVAL", AGE_PENDING, "0", database, shown(name), String(agedMs));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -118,10 +132,16 @@ class RestorableKeys implements RestorableStore {
     });
   }
 
+  #learnQueues(found: ReadonlyMap<string, FoundKey>): void {
+    for (const [id, { database, name, digest, content }] of found)
+      if (this.#keys.get(id)?.digest !== digest)
+        this.#queues.learn(shown(name), fieldNamesOf(content), (other) => found.has(`${database} ${other}`));
+  }
+
   #saved(id: string, key: FoundKey): SavedKey {
     const before = this.#keys.get(id);
     const isSame = before?.digest === key.digest && Math.abs(before.expiresMs - key.expiresMs) <= JITTER_MS;
-    return isSame ? before : savedKey(key, this.#patterns, this.#tableNames);
+    return isSame ? before : savedKey(key, this.#patterns, this.#queues, this.#tableNames);
   }
 }
 

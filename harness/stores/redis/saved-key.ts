@@ -4,7 +4,7 @@ import { cellOf } from "../../model/run/table-state.ts";
 import { REDIS_TABLE } from "../../model/run/writes.ts";
 import type { TablePart } from "../restoring.ts";
 import type { KeyPatterns } from "./key-patterns.ts";
-import { queueKeyOf } from "./queue-keys.ts";
+import type { QueueKeys } from "./queue-keys.ts";
 
 export type Command = readonly string[];
 
@@ -47,13 +47,18 @@ const KEYS: Readonly<Record<string, readonly string[]>> = { string: ["key"], lis
 const TIME_MS_MAX = 8.64e15;
 
 /** `tables` remembers the table of each key, because patterns learn from later keys. */
-export function savedKey(found: FoundKey, patterns: KeyPatterns, tables: Map<string, string>): SavedKey {
+export function savedKey(
+  found: FoundKey,
+  patterns: KeyPatterns,
+  queues: QueueKeys,
+  tables: Map<string, string>,
+): SavedKey {
   const { database, expiresMs, content } = found;
   const [name, { type }] = [shown(found.name), content];
-  const ofQueue = queueKeyOf(name, type);
+  const ofQueue = queues.kindOf(name, type, fieldNamesOf(content));
   if (ofQueue === "bookkeeping") return { ...found, part: null, members: [] };
   const isJob = ofQueue === "job" && type === "hash";
-  const usual = isJob ? name.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : name;
+  const usual = isJob ? queues.usualJobKey(name) : name;
   const table = tables.get(usual) ?? `${REDIS_TABLE}${patterns.patternOf(usual, type)}`;
   tables.set(usual, table);
   const members = type === "hash" ? fieldsOf(found, patterns, isJob) : membersOf(found);
@@ -70,6 +75,10 @@ export function savedKey(found: FoundKey, patterns: KeyPatterns, tables: Map<str
       isOwnQueue: isJob && content.items.includes("processedOn"),
     },
   };
+}
+
+export function fieldNamesOf({ type, items }: KeyContent): readonly string[] {
+  return type === "hash" ? items.filter((_, at) => at % 2 === 0).map(String) : [];
 }
 
 /** The commands that apply the caller's edits to the restored key, apart from its expiry. */
@@ -130,6 +139,6 @@ function pairsOf(items: readonly unknown[]): readonly (readonly [string, string]
   return pairs.sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
-function shown(bytes: unknown): string {
+export function shown(bytes: unknown): string {
   return cellOf(Buffer.from(String(bytes), "latin1"));
 }

@@ -167,7 +167,8 @@ function rename(keys: Keyspace, key: string, [to = ""]: Words): void {
 }
 
 function setFields(keys: Keyspace, key: string, fields: readonly (readonly [string, string])[]): void {
-  const entry = keys.open(key, "hash");
+  const names = fields.map(([field]) => field);
+  const entry = keys.open(key, "hash", names);
   const named = fields.flatMap(([field, value]) => (keys.patterns.isData(field) ? [] : [[columnOf(field), value]]));
   if (named.length > 0) keys.write(entry, OWN, Object.fromEntries(named));
   for (const [field, value] of fields) if (keys.patterns.isData(field)) keys.write(entry, field, { value });

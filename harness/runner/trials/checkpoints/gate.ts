@@ -11,7 +11,7 @@ import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import type { HeardPoint } from "../../../plan/trials/route-trials.ts";
 import { type HeldSession, rowsIn, type StepResult } from "../../../store-proxy/held-session.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../../../store-proxy/statement-watch.ts";
-import { queueKeyOf } from "../../../stores/list.ts";
+import { namesQueue } from "../../../stores/list.ts";
 import { placeWrittenBy } from "../related/handler-fault.ts";
 import { JobPace, type Process } from "./job-pace.ts";
 import { OpenWrites } from "./open-writes.ts";
@@ -187,9 +187,7 @@ export class Gate implements Disposable {
     // The key in a command differs from one play to the next.
     const name = statement.namesKeys ? statement.text.replace(/(sha)? .*/s, "") : passing.name;
     const isOfQueue =
-      this.#consumers.has(process) &&
-      statement.namesKeys &&
-      [...statement.reads, ...statement.writes].some((key) => queueKeyOf(key, "") !== null);
+      this.#consumers.has(process) && statement.namesKeys && namesQueue([...statement.reads, ...statement.writes]);
     return this.#begin(session, process, isPoll ? undefined : isOfQueue ? name + OF_QUEUE : name);
   }
 
