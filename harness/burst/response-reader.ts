@@ -8,8 +8,13 @@ import { decoded } from "./content-encoding.ts";
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 /** The history keeps this much of a response. Longer responses are compared by their digest. */
 const RECORDED_BYTES_MAX = 16 * 1024;
+/** Enough for the last events of a stream. */
+const TAIL_BYTES = 4 * 1024;
 /** Prefix for a body that no client can read, so that it never equals a readable one. */
 const CORRUPT = Buffer.from("(not encoded as Content-Encoding says) ");
+
+/** Kept apart from the bodies, so that no history gets them. */
+const tails = new WeakMap<Body, string>();
 
 export class ResponseReader {
   readonly #chunks: Buffer[] = [];
@@ -53,8 +58,16 @@ export class ResponseReader {
 
   #withDigest(bytes: Buffer): Body {
     const digest = createHash("sha256").update(bytes).digest("hex");
-    return { text: bytes.subarray(0, this.#recordMax).toString("utf8"), bytes: bytes.length, digest };
+    const body = { text: bytes.subarray(0, this.#recordMax).toString("utf8"), bytes: bytes.length, digest };
+    if (bytes.length > this.#recordMax)
+      tails.set(body, bytes.subarray(this.#recordMax).subarray(-TAIL_BYTES).toString());
+    return body;
   }
+}
+
+/** The last bytes of a body whose `text` is only its beginning. Empty for any other body. */
+export function tailOf(body: Body): string {
+  return tails.get(body) ?? "";
 }
 
 /** The headers of a response, with repeated ones joined and without the pseudo-headers of HTTP/2. */

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { ResponseReader } from "../../../burst/response-reader.ts";
 import { readResponse, varyingFieldsOf } from "./readings.ts";
 
 const got = (status: number, text = "", headers = {}) =>
@@ -50,4 +51,54 @@ test("after a fault, a field that also varies between successes is no sign of an
   const recorded = { name: "A", response: success(1), varyingFields };
   expect(readResponse(recorded, got(200, '{"code":0,"at":3,"data":null}'), true).reading).toBe("success");
   expect(readResponse(recorded, error, true).reading).toBe("unknown");
+});
+
+const EVENTS = { "content-type": "text/event-stream" };
+const LINES = { "content-type": "application/x-ndjson" };
+const BEGIN = 'event: started\ndata: {"error":null}\n\n';
+const DONE = 'event: done\ndata: {"id":7}\n\n';
+
+function readStream(text: string, recorded: string, headers: Record<string, string>, isFaulted = false) {
+  const [outcome, response] = [text, recorded].map((one) => {
+    const reader = new ResponseReader();
+    reader.add(Buffer.from(one));
+    return reader.outcome(200, headers);
+  });
+  if (outcome === undefined || response?.kind !== "responded") throw new Error("expected two responses");
+  return readResponse({ name: "A", response }, outcome, isFaulted).reading;
+}
+
+test.each([
+  'event: error\ndata: {"message":"not saved"}\n\n',
+  "event:response.failed\r\ndata: {}\r\n\r\n",
+  'data: {"type":"RUN_ERROR","message":"not saved"}\n\n',
+  'data: {"error":true}\n\ndata: [DONE]\n\n',
+  "data: [ERROR] not saved\n\n",
+])("a stream that ends with %j is a refusal, however long it is", (end) => {
+  for (const begin of [BEGIN, BEGIN.repeat(1_000)])
+    expect(readStream(begin + end, begin + DONE, EVENTS)).toBe("refusal");
+});
+
+test.each([
+  ['{"event":"error","message":"not saved"}', "refusal"],
+  ['{"errorMessage":"not saved"}', "refusal"],
+  ['3:"not saved"', "refusal"],
+  ['{"type":"done","errors":[],"failed":0,"text":"error"}', "success"],
+])("lines of JSON that end with %s are a %s", (end, reading) => {
+  expect(readStream(`{"step":1}\n${end}\n`, '{"step":1}\n{"type":"done"}\n', LINES)).toBe(reading);
+});
+
+test("an error that the recorded stream has too is none, and a further one counts", () => {
+  const [skipped, recorded] = ["event: error\ndata: row 3\n\n", `event: error\ndata: row 3\n\n${DONE}`];
+  expect([recorded, skipped + recorded].map((one) => readStream(one, recorded, EVENTS))).toEqual([
+    "success",
+    "refusal",
+  ]);
+});
+
+test("after a fault, a stream is a success only with its last event", () => {
+  expect([BEGIN, BEGIN + DONE].map((one) => readStream(one, BEGIN + DONE, EVENTS, true))).toEqual([
+    "unknown",
+    "success",
+  ]);
 });

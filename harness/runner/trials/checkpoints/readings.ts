@@ -7,10 +7,13 @@ import { type Outcome, type Responded, withoutIds } from "../../../model/target/
 import { hashed } from "../../../model/target/personal-data.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
 import { isRedirect, pageOf } from "../related/known-responses.ts";
+import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 
 const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;
 const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
 const IDS_MAX = 8;
+/** What an error inside a 200 means if it has no known code. */
+const PLAIN_REFUSAL = 400;
 const FAILED_STATUS = /"(status|result)"\s*:\s*"(error|fail)/i;
 
 /** A request of a recording, and what it got there. */
@@ -29,11 +32,11 @@ export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: bo
   if (outcome.kind !== "responded") return { member, reading: "unknown", status: 0 };
   const reading = isFaulted ? readingUnderFault(outcome, recorded) : readingOf(outcome, recorded.response);
   const hasResult = reading === "success" && outcome.status !== 202;
-  return { member, reading, status: meantStatus(outcome), ...(hasResult && { ids: idsIn(outcome) }) };
+  return { member, reading, status: statusOf(outcome, recorded.response), ...(hasResult && { ids: idsIn(outcome) }) };
 }
 
 export function readingOf(response: Responded, recorded: Responded): Reading {
-  const [status, usual] = [meantStatus(response), meantStatus(recorded)];
+  const [status, usual] = [statusOf(response, recorded), meantStatus(recorded)];
   if (usual >= 400 && status === usual) return "success";
   const isUnusual = (has: (one: Responded) => boolean): boolean => has(response) && !has(recorded);
   if (status >= 500 || isUnusual(saysInProgress) || isUnusual((one) => one.status === 202)) return "unknown";
@@ -41,12 +44,20 @@ export function readingOf(response: Responded, recorded: Responded): Reading {
   return status >= 400 || isUnusual(saysNo) || !isSamePage(response, recorded) ? "refusal" : "success";
 }
 
+function statusOf(response: Responded, recorded: Responded): number {
+  const status = meantStatus(response);
+  return status < 300 && hasErrorEvent(response, recorded) ? PLAIN_REFUSAL : status;
+}
+
 function readingUnderFault(response: Responded, recorded: Recorded): Reading {
   const { response: usual, onceBy, key } = recorded;
   // The sender of a webhook reads only the status, so it does not come again after an error inside a 200.
   if (onceBy === "event" && key !== undefined && response.status < 300) return "success";
   const found = readingOf(response, usual);
-  const isDoubtful = mayHideError(response, usual) || (onceBy === undefined && lacksResult(response, recorded));
+  const isDoubtful =
+    mayHideError(response, usual) ||
+    endsEarly(response, usual) ||
+    (onceBy === undefined && lacksResult(response, recorded));
   return found === "success" && isDoubtful ? "unknown" : found;
 }
 
