@@ -6,18 +6,22 @@ import { AGES_MS } from "../checkpoints/play-end.ts";
 import type { RestoredRun } from "../checkpoints/restored-run.ts";
 import type { Phase } from "./journey-route.ts";
 
+const OF_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
+
 export const tryExpiredLeases: Phase = async ({ run }, { isQuick, triesJob }) => {
   const { name, plays, facts } = run;
   const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
   if (pauseMs === 0) return void run.omitted.add("no lease expired while its owner was held, because pauseMs is 0");
   const handler = await handlerOf(run, name);
   const ofRequest = leasePoints(handler, false, isQuick);
-  // The leases of a job queue are the queue's own.
-  const ofJob = triesJob && !plays.target.gate.hasQueue ? leasePoints(handler, true, isQuick) : [];
+  const ofJob = triesJob ? leasePoints(handler, true, isQuick) : [];
+  const { hasQueue } = plays.target.gate;
   const safeMs = ofRequest.length > 0 ? await longestSafePause(run, pauseMs) : undefined;
+  if (ofRequest.length > 0 && safeMs === undefined) run.omitted.add(forgottenSoon(facts.route, pauseMs));
+  if (ofJob.length > 0 && hasQueue) run.omitted.add(OF_QUEUE);
   const plans = [
     ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
-    ...ofJob.map((point) => leaseTrial(name, point, pauseMs)),
+    ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),
   ];
   // A request that loses the race without a pause would lose it with one too.
   for (const plan of plans) if (!run.hasFailed("interleaving")) await run.try(plan);
@@ -39,4 +43,9 @@ async function longestSafePause(run: RestoredRun, mostMs: number): Promise<numbe
     if (hasSameReading && !run.judge.runsAgain(run.record(), play.record())) return ms;
   }
   return undefined;
+}
+
+function forgottenSoon(route: string, pauseMs: number): string {
+  const seconds = Math.min(AGES_MS.lease, pauseMs) / 1000;
+  return `no lease of ${route} expired while its owner was held, because even a finished request runs again after ${seconds} s`;
 }
