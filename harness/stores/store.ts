@@ -24,6 +24,11 @@ export interface Store extends StartedStore {
   restorable?(url: string, signal: AbortSignal): Promise<RestorableStore | string>;
   /** The same for the other databases there, and only for a server that the run owns. */
   databaseList?(url: string, signal: AbortSignal): Promise<DatabaseList>;
+  /**
+   * Null: no table forces row security, or the user of the URL obeys it already. A text says that the user bypasses it
+   * on a server whose users the run may not change.
+   */
+  rowSecurity?(url: string, mayChangeUsers: boolean, signal: AbortSignal): Promise<RowSecurity | string | null>;
   /** For a store that a query of the target file can read. */
   readonly sql?: SqlAccess;
   /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */
@@ -34,6 +39,16 @@ export interface Store extends StartedStore {
   commandCounter?(url: string): Promise<CommandCounter>;
   /** Measures the key records for a bench. Null: `records` of the target file shows that they are elsewhere. */
   growth?(url: string, records: TargetFile["records"]): StoreGrowth | null;
+}
+
+/** Takes the rights that bypass row security from the user of the service. Its disposal gives them back. */
+export interface RowSecurity extends AsyncDisposable {
+  /** Those that force it. */
+  readonly tables: readonly string[];
+  /** Of another user, who keeps all rights. */
+  readonly url: string;
+  /** It also acts on the sessions that are open. */
+  enforce(isOn: boolean): Promise<void>;
 }
 
 export interface SqlAccess {

@@ -21,6 +21,7 @@ export const postgres: Store = {
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   restorable: async (...args) => (await import("./restorable.ts")).openRestorable(...args),
   databaseList: async (...args) => (await import("./database-list.ts")).openDatabaseList(...args),
+  rowSecurity: async (...args) => (await import("./row-security.ts")).openRowSecurity(...args),
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readSql(...args),

@@ -91,9 +91,11 @@ async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">)
     isReached = (await trap?.untilSprung()) ?? false;
     await rival.ended;
     if (!hasDuplicate && play.open.length > 0 && effects() === effectsBefore) play.stoppedAfter = effectsBefore;
+    if (id === "kill") await target.beforeStart();
   };
   // What a process sends when it starts again is no poll.
   await target.gate.asking(() => tools.faults.around(step, names, work, arm));
+  if (id === "kill") await target.afterStart();
   if (isReached && fault.thenKills) {
     await target.settle(BEFORE_KILL_MS);
     let killed: Promise<unknown> = Promise.resolve();
@@ -101,7 +103,9 @@ async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">)
       killed = strikeAt(hit, `after ${at.place} had failed`, strike);
       return () => undefined;
     };
-    await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, () => killed, kill));
+    const untilStart = () => killed.then(() => target.beforeStart());
+    await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
+    await target.afterStart();
   }
   // A job that was cut short is due again.
   if (at.isLate) target.polls.wrote([ANY_TABLE]);

@@ -16,6 +16,7 @@ import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
 import { withShiftedTimes } from "./stored-times.ts";
+import type { UserRights } from "./user-rights.ts";
 
 /** A handler may write just after its response. */
 export const QUIET_MS = 10;
@@ -96,6 +97,10 @@ export class RestorableTarget implements AsyncDisposable {
     return this.#opened.uncompared;
   }
 
+  get rights(): UserRights {
+    return this.#opened.rights;
+  }
+
   /** Learns the polls, and what changes without a request. Resolves to the latter. */
   async listen(): Promise<readonly string[]> {
     const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
@@ -167,6 +172,16 @@ export class RestorableTarget implements AsyncDisposable {
     if (wakesQueues && this.gate.hasQueue && (await this.jobs.areOpen())) await this.#wakeQueues();
   }
 
+  /** Call it when a killed process is about to start again. */
+  async beforeStart(): Promise<void> {
+    await this.rights.setStarting(true);
+  }
+
+  /** Call it when that process is ready. */
+  async afterStart(): Promise<void> {
+    await this.rights.setStarting(false);
+  }
+
   /** Waits for a silence, and for the polls of at most this period. */
   async settle(quietMs: number, pollMsMax = 0): Promise<void> {
     await this.untilUp();
@@ -192,14 +207,16 @@ export class RestorableTarget implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#endWatch?.();
     this.gate[Symbol.dispose]();
-    await Promise.allSettled([this.#locks, ...this.#opened.stores].map((one) => one[Symbol.asyncDispose]()));
+    await Promise.allSettled(
+      [this.#locks, this.rights, ...this.#opened.stores].map((one) => one[Symbol.asyncDispose]()),
+    );
   }
 
   /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
   async #wakeQueues(): Promise<void> {
     const { workers } = this.#stage.running;
     const names = workers?.all.map(({ name }) => name) ?? [];
-    await this.gate.asking(async () => {
+    await this.#starting(async () => {
       if (names.length === 0) return this.#restart(async () => undefined);
       await settleAll(names.map((name) => workers?.kill(name)));
       const before = this.gate.waitsForJobs;
@@ -213,7 +230,7 @@ export class RestorableTarget implements AsyncDisposable {
   async #restart(meanwhile: () => Promise<unknown>): Promise<void> {
     const { urls, controls, workers } = this.#stage.running;
     const names = workers?.all.map(({ name }) => name) ?? [];
-    await this.gate.asking(async () => {
+    await this.#starting(async () => {
       await settleAll([
         ...urls.map((_, replica) => controls.kill?.(replica)),
         ...names.map((name) => workers?.kill(name)),
@@ -226,6 +243,12 @@ export class RestorableTarget implements AsyncDisposable {
         ...names.map((name) => workers?.untilBack(name)),
       ]);
     });
+  }
+
+  async #starting(work: () => Promise<void>): Promise<void> {
+    await this.rights.setStarting(true);
+    await this.gate.asking(work);
+    await this.rights.setStarting(false);
   }
 
   #shifted({ states, atMs }: Checkpoint, since: Checkpoint, seconds: number): readonly StoreState[] {

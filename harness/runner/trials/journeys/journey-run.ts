@@ -160,8 +160,10 @@ export class JourneyRun {
     try {
       return await recordTest(this.tools.stage, this.target, this.name, this.file, this.#pauses);
     } catch (error) {
-      if (!(error instanceof TestFailure && error.mayNeedHaste)) throw error;
-      this.#pauses = "none";
+      if (!(error instanceof TestFailure)) throw error;
+      if (error.mayNeedHaste) this.#pauses = "none";
+      else if (await this.target.rights.giveBack()) this.#pauses = "short";
+      else throw error;
       return this.#recordTest();
     }
   }

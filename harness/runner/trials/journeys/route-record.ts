@@ -42,7 +42,13 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
-    omitted: [...group.omitted, ...timed, ...journey.omitted, ...journey.target.uncompared],
+    omitted: [
+      ...group.omitted,
+      ...timed,
+      ...journey.omitted,
+      ...journey.target.uncompared,
+      ...journey.target.rights.bypassed,
+    ],
     obstacles: [...obstacles].map((one) => redacted(one, secrets)),
   };
 }

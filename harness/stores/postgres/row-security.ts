@@ -1,0 +1,59 @@
+/**
+ * The service gets a superuser, because its migrations may need one. A superuser bypasses even forced row security,
+ * which its user in production does not. So the user loses that right while requests run.
+ */
+import type { RowSecurity } from "../store.ts";
+import { PostgresSession } from "./session.ts";
+
+const KEEPER = "idemproof_checkpoints";
+
+/** The owner of a table bypasses the policies that are not forced, also in production. */
+const BYPASSED = `select oid::regclass::text as name from pg_class where relrowsecurity and relforcerowsecurity
+  and (select rolsuper from pg_roles where rolname = current_user) order by 1`;
+
+/**
+ * The user may still reach all data, and become each role of the service. It inherits a role only if policies limit
+ * that role, because a policy that shows all rows to an administrator would apply to it too.
+ */
+const GRANTS = `do $$ declare one record; begin
+  grant pg_read_all_data, pg_write_all_data, pg_monitor to current_user;
+  for one in select oid::regrole as name, coalesce((select bool_and(pg_get_expr(polqual, polrelid) <> 'true')
+      from pg_policy where r.oid = any(polroles)), false) as is_limited
+    from pg_roles r where rolname !~ '^pg_' and not rolsuper and not pg_has_role(oid, current_user::regrole, 'member')
+  loop execute format('grant %s to current_user with inherit %s', one.name, one.is_limited::text); end loop;
+end $$`;
+
+/** `alter role` refuses to do this for the first user of a server. */
+const SET_RIGHTS = "update pg_authid set rolsuper = $2, rolbypassrls = $2 where rolname = $1";
+/** A prepared statement keeps its plan, with or without policies, until a schema changes. */
+const FORGET_PLANS = `create schema ${KEEPER}; drop schema ${KEEPER}`;
+
+export async function openRowSecurity(
+  url: string,
+  mayChangeUsers: boolean,
+  signal: AbortSignal,
+): Promise<RowSecurity | string | null> {
+  await using own = await PostgresSession.open(url, { signal });
+  const tables = (await own.query<{ name: string }>(BYPASSED)).rows.map(({ name }) => name);
+  if (tables.length === 0) return null;
+  if (!mayChangeUsers)
+    return `the row security of ${tables.join(", ")} does not apply to a superuser: give the service another user`;
+  const { username, password } = new URL(url);
+  await own.query(`${GRANTS}; drop role if exists ${KEEPER};
+    create role ${KEEPER} superuser login password ${own.escapeLiteral(password || KEEPER)}`);
+  const keeperUrl = Object.assign(new URL(url), { username: KEEPER }).href;
+  // Without the signal, because an interrupted run must give the rights back too.
+  const keeper = await PostgresSession.open(keeperUrl);
+  // No event trigger of the service fires in a replica's session.
+  await keeper.query("set session_replication_role = replica");
+  const enforce = async (isOn: boolean): Promise<void> => {
+    await keeper.query(SET_RIGHTS, [username, !isOn]);
+    await keeper.query(FORGET_PLANS);
+  };
+  return {
+    tables,
+    url: keeperUrl,
+    enforce,
+    [Symbol.asyncDispose]: () => enforce(false).finally(() => keeper[Symbol.asyncDispose]()),
+  };
+}
