@@ -60,6 +60,7 @@ export class CleanPlays implements PlaySetting {
   /** Slower polls had no work in the recording, so only a patient play waits for them. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
+  #hasTriedStart = false;
 
   constructor(tools: TrialTools, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
     this.tools = tools;
@@ -101,6 +102,19 @@ export class CleanPlays implements PlaySetting {
     const request = this.requests.get(member);
     if (request === undefined) throw new Error(`${this.main.name} has no member ${member}`);
     return request;
+  }
+
+  writes(place: string): boolean {
+    return this.trials.some(({ end }) => !end.agedMs && end.changes.some((one) => one.place === place));
+  }
+
+  /** Restarts a process on the checkpoint, once for each route. False: nothing new was learned. */
+  async learnStartWrites(): Promise<boolean> {
+    if (this.#hasTriedStart) return false;
+    this.#hasTriedStart = true;
+    const { base } = await this.begin(sequenceTrial("clean", []));
+    await this.target.restartSpare(true);
+    return this.target.startWrites.learn(base, await this.target.checkpoint());
   }
 
   async begin(plan: TrialPlan, options: RestoreOptions = {}): Promise<Play> {

@@ -26,12 +26,14 @@ export interface Masks {
   readonly secrets: readonly string[];
   /** Without it, times are compared only in days. */
   readonly deadlines?: Deadlines;
+  /** The run itself or the clock has changed this row. */
+  readonly isLeftOut?: (row: ChangedRow) => boolean;
 }
 
 export function maskedChanges(
   from: Checkpoint,
   to: Checkpoint,
-  { beganMs, secrets, deadlines }: Masks,
+  { beganMs, secrets, deadlines, isLeftOut }: Masks,
 ): readonly StateChange[] {
   const mask = (column: string, value: string): string => {
     const text = value
@@ -45,6 +47,7 @@ export function maskedChanges(
       : hashed(text);
   };
   return changedRows(from, to).flatMap((row) => {
+    if (isLeftOut?.(row)) return [];
     // A number of ten digits may only look like a time.
     const ahead = Object.entries(deadlines?.in(row, from, to) ?? {}).filter(
       ([, one]) => one.ahead < DAYS_MAX * (DAY_MS / 1000),

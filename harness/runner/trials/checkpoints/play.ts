@@ -41,6 +41,8 @@ export interface PlaySetting {
   /** The fields of responses that have varied without a fault. Each play adds to them. */
   readonly varyingFields: Set<string>;
   requestOf(member: string): FixedRequest;
+  /** A clean play writes there. */
+  writes(place: string): boolean;
 }
 
 export class Play {
@@ -131,7 +133,7 @@ export class Play {
   /** Reads the stores. */
   async look(): Promise<TrialEnd["changes"]> {
     const { target } = this.setting;
-    this.end.changes = target.changes(this.base, await target.checkpoint());
+    this.end.changes = target.changes(this.base, await target.checkpoint(), (place) => this.setting.writes(place));
     return this.end.changes;
   }
 

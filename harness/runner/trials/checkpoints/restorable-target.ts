@@ -9,12 +9,14 @@ import type { Stage } from "../../stage.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
 import { type Checkpoint, changedRows } from "./checkpoint.ts";
 import { Deadlines } from "./deadlines.ts";
+import { Expiries } from "./expiries.ts";
 import { Gate } from "./gate.ts";
 import { maskedChanges } from "./masked-changes.ts";
 import { Noise } from "./noise.ts";
 import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
+import { StartWrites } from "./start-writes.ts";
 import { withShiftedTimes } from "./stored-times.ts";
 import type { UserRights } from "./user-rights.ts";
 
@@ -44,6 +46,8 @@ export interface RestoreOptions {
 export class RestorableTarget implements AsyncDisposable {
   readonly polls = new Polls();
   readonly jobs = new QueueJobs(() => this.checkpoint());
+  readonly expiries = new Expiries();
+  readonly startWrites = new StartWrites();
   readonly gate: Gate;
   /** The environments of a journey share it. */
   noise: Noise;
@@ -59,6 +63,7 @@ export class RestorableTarget implements AsyncDisposable {
   readonly #opened: Awaited<ReturnType<typeof openStores>>;
   readonly #locks: LockWaits;
   readonly #endWatch: (() => void) | undefined;
+  #beforeStart: Checkpoint | undefined;
 
   static async open(stage: Stage): Promise<RestorableTarget> {
     const [opened, locks] = await settleAll([openStores(stage), stage.running.lockWaits(stage.signal)]);
@@ -124,11 +129,15 @@ export class RestorableTarget implements AsyncDisposable {
     return checkpoint;
   }
 
-  changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
+  /** With `isOfRequests`, which knows the places that requests write, the usual writes of a start are left out. */
+  changes(from: Checkpoint, to: Checkpoint, isOfRequests?: (place: string) => boolean): readonly StateChange[] {
     return maskedChanges(from, to, {
       beganMs: this.first.atMs,
       secrets: this.#stage.secrets,
       deadlines: this.#deadlines,
+      isLeftOut: (row) =>
+        this.expiries.hasRunOut(row, from, to) ||
+        (isOfRequests !== undefined && this.startWrites.has(row, isOfRequests(row.place))),
     });
   }
 
@@ -146,6 +155,7 @@ export class RestorableTarget implements AsyncDisposable {
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
       this.#deadlines.forgetAges();
       this.polls.forgetWrites();
+      this.startWrites.forgetPlay();
       this.gate.reset();
       return this.checkpoint();
     };
@@ -174,12 +184,28 @@ export class RestorableTarget implements AsyncDisposable {
 
   /** Call it when a killed process is about to start again. */
   async beforeStart(): Promise<void> {
+    this.#beforeStart = await this.checkpoint();
     await this.rights.setStarting(true);
   }
 
   /** Call it when that process is ready. */
   async afterStart(): Promise<void> {
     await this.rights.setStarting(false);
+    await this.settle(QUIET_MS);
+    if (this.#beforeStart) this.startWrites.note(this.#beforeStart, await this.checkpoint());
+  }
+
+  /** Restarts the workers and the last replica. The first one may hold sessions, so it restarts only with `mayBeFirst`. */
+  async restartSpare(mayBeFirst: boolean): Promise<void> {
+    const { urls, controls, workers } = this.#stage.running;
+    const replicas = urls.length > 1 || mayBeFirst ? [urls.length - 1] : [];
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      await settleAll([...replicas.map((one) => controls.kill?.(one)), ...names.map((name) => workers?.kill(name))]);
+      for (const replica of replicas) await controls.restart?.(replica);
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+    });
+    await this.settle(QUIET_MS);
   }
 
   /** Waits for a silence, and for the polls of at most this period. */

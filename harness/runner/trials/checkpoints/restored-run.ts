@@ -205,7 +205,7 @@ export class RestoredRun {
     const places = play.end.changes.flatMap((one) => (target.noise.mayBeOfTimer(one) ? one.place : []));
     if (second.review.places.length > 0 && second.review.places.every((place) => places.includes(place)))
       await this.plays.listenForTimers(Math.min(TIMER_TIMES * (ended.atMs - play.base.atMs), PATIENT_POLL_MS_MAX));
-    if (hasMetJob) await this.#waitAsLong(second, ended.atMs - play.base.atMs);
+    await this.#waitAsLong(second, ended.atMs - play.base.atMs, hasMetJob);
     const review = await this.#reviewInFull(second);
     if (!isWrong(review)) return;
     const healedBy =
@@ -215,12 +215,17 @@ export class RestoredRun {
       Object.assign(play.end, await conditionsOf(plan, this.plays, (other) => this.#fails(other)));
   }
 
-  /** What no clean play writes may be the delayed job of an earlier request. A clean play of the same length has it too. */
-  async #waitAsLong(second: Played, waitsMs: number): Promise<void> {
+  /**
+   * What no clean play writes may be the delayed job of an earlier request, and a missing key may have expired. A clean
+   * play of the same length shows both.
+   */
+  async #waitAsLong(second: Played, waitsMs: number, hasMetJob: boolean): Promise<void> {
     const { trial, end } = second.play;
     const { places, nearest } = await this.#reviewInFull(second);
     const usual = new Set(this.plays.trials[0]?.end.changes.map(({ place }) => place));
-    if (isWrong(this.#review(second.play)) && places.some((place) => !usual.has(place)))
+    const mayBeOfTime = (place: string): boolean =>
+      (hasMetJob && !usual.has(place)) || this.plays.target.expiries.mayRunOut(place, waitsMs);
+    if (isWrong(this.#review(second.play)) && places.some(mayBeOfTime))
       await this.plays.of(nearest, trial.plan, { isPatient: true, waitsMs, agedMs: end.agedMs });
   }
 
@@ -242,6 +247,8 @@ export class RestoredRun {
       scheduled: isRepeated ? this.name : undefined,
       repeat: () => sendRepeat(play, this.plays),
     });
+    const mayBeOfStart = review.places.some((place) => this.plays.target.startWrites.hasUnknownWriteAt(place));
+    if (mayBeOfStart && (await this.plays.learnStartWrites())) return this.#play(plan, isSecond, options);
     if (!play.hasMetRateLimit || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS)
       return { play, review };
     if (!options.restarts) return this.#play(plan, isSecond, { restarts: true });
