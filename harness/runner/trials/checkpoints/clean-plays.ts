@@ -54,6 +54,7 @@ export class CleanPlays implements PlaySetting {
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
   readonly varyingFields = new Set<string>();
   tools: TrialTools;
+  keptTimes: ReadonlySet<string> = new Set();
   replicas = 1;
   quietMs = QUIET_MS;
   restoring: RestoreOptions = {};

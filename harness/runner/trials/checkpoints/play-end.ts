@@ -83,6 +83,8 @@ class PlayEnd {
     const unheardMs = isSecondPlay && kind === "fault" && tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;
     const isAwaited = play.open.length > 0 || this.#ending.scheduled !== undefined || this.#isBlocked;
     if (!(target.polls.size > 0 || unheardMs > 0 || isAwaited || (await target.jobs.areOpen()))) return last;
+    const endOf = ({ sites }: TrialReview): string => `${sites} ${play.end.responses.at(-1)?.status}`;
+    const unfinished = isWrong(last) || play.open.length > 0 ? endOf(last) : undefined;
     let review = last;
     for (const ms of [
       Math.min(AGES_MS.lease, this.#patienceMs),
@@ -99,6 +101,7 @@ class PlayEnd {
       if (needsRetry(review)) review = await this.#again(review);
       if (!isWrong(review)) break;
     }
+    play.isChangedByAge = unfinished !== undefined && unfinished !== endOf(review);
     return review;
   }
 

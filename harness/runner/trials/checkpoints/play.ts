@@ -40,6 +40,8 @@ export interface PlaySetting {
   readonly quietMs: number;
   /** The fields of responses that have varied without a fault. Each play adds to them. */
   readonly varyingFields: Set<string>;
+  /** The columns whose times the service uses as names, so they do not age. */
+  readonly keptTimes: ReadonlySet<string>;
   requestOf(member: string): FixedRequest;
   /** A clean play writes there. */
   writes(place: string): boolean;
@@ -59,6 +61,10 @@ export class Play {
   isHanging = false;
   /** Only if the request did nothing more after its fault: how many effects it had made. A kill there leaves the same. */
   stoppedAfter: number | undefined;
+  /** Its work was unfinished, and an ageing has led to another end. */
+  isChangedByAge = false;
+  /** By column: was its time a stamp of the past when it first aged? Otherwise it was a deadline. */
+  readonly agedTimes = new Map<string, boolean>();
   readonly #members = new Map<string, Member>();
 
   constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint) {
@@ -125,7 +131,12 @@ export class Play {
   /** Makes the times that it has stored so much older in all. `wakesQueues`: workers restart, to notice that. */
   async ageTo(ms: number, wakesQueues = true): Promise<void> {
     const at = this.setting.tools.stage.now();
-    await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues);
+    const mayMove = (epochMs: number, site: string): boolean => {
+      if (this.setting.keptTimes.has(site)) return false;
+      if (!this.agedTimes.has(site)) this.agedTimes.set(site, epochMs <= Date.now());
+      return true;
+    };
+    await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
     this.end.agedMs = ms;
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
   }

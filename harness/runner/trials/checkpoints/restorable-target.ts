@@ -17,7 +17,7 @@ import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
 import { StartWrites } from "./start-writes.ts";
-import { withShiftedTimes } from "./stored-times.ts";
+import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
 import type { UserRights } from "./user-rights.ts";
 
 /** A handler may write just after its response. */
@@ -167,11 +167,11 @@ export class RestorableTarget implements AsyncDisposable {
     return this.gate.paused(QUIET_MS, write);
   }
 
-  /** Makes the times older that were stored since a checkpoint. */
-  async age(since: Checkpoint, ms: number, wakesQueues = true): Promise<void> {
+  /** Makes the times older that were stored since a checkpoint, and that `mayMove` accepts. */
+  async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
     const write = async (): Promise<void> => {
       const now = await this.checkpoint();
-      const states = this.#shifted(now, since, -Math.ceil(ms / 1000));
+      const states = this.#shifted(now, since, -Math.ceil(ms / 1000), mayMove);
       await this.#write(states);
       this.#deadlines.noteAges(changedRows(now, { ...now, states }));
     };
@@ -277,8 +277,14 @@ export class RestorableTarget implements AsyncDisposable {
     await this.rights.setStarting(false);
   }
 
-  #shifted({ states, atMs }: Checkpoint, since: Checkpoint, seconds: number): readonly StoreState[] {
-    const moves = (ms: number): boolean => Math.abs(ms - atMs) < LEASE_MS_MAX && !this.namedTimes.has(ms);
+  #shifted(
+    { states, atMs }: Checkpoint,
+    since: Checkpoint,
+    seconds: number,
+    mayMove: TimeShift["moves"] = () => true,
+  ): readonly StoreState[] {
+    const moves = (ms: number, site: string): boolean =>
+      Math.abs(ms - atMs) < LEASE_MS_MAX && !this.namedTimes.has(ms) && mayMove(ms, site);
     return states.map((state, at) =>
       withShiftedTimes(state, { seconds, since: since.states[at], isDeep: seconds < 0, moves }),
     );

@@ -12,6 +12,7 @@ import type { CleanPlays } from "./clean-plays.ts";
 import { sendRepeat } from "./final-repeat.ts";
 import type { Findings } from "./findings.ts";
 import { healerOf } from "./healing.ts";
+import { learnKeptTimes } from "./kept-times.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
@@ -155,7 +156,9 @@ export class RestoredRun {
     if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
     const review = findings.has(plan, first.review) ? first.review : await this.#reviewInFull(first);
     if (review.level === "note") findings.add(plan, review);
-    const second = isWrong(review) && !findings.has(plan, review) ? await this.confirm(plan) : null;
+    const isNew = isWrong(review) && !findings.has(plan, review);
+    if (isNew && (await this.#isCausedByAge(plan, first.play))) return this.try(plan);
+    const second = isNew ? await this.confirm(plan) : null;
     this.trials.push(first.play.record());
     if (second === null) return { ...first, review };
     findings.add(plan, second.review);
@@ -181,6 +184,18 @@ export class RestoredRun {
     if (isWrong(second.review)) await this.#explain(plan, second);
     this.trials.push(play.record());
     return { play, review: this.#review(play) };
+  }
+
+  async #isCausedByAge(plan: TrialPlan, wrong: Play): Promise<boolean> {
+    if (plan.kind !== "fault") return false;
+    const kept = await learnKeptTimes(this.plays, wrong, async () => {
+      const played = await this.#play(plan, false);
+      return played && !isWrong(await this.#reviewInFull(played)) ? played.play : null;
+    });
+    const reason = "because the service recovers rightly only if those values stay as they are";
+    if (kept.length > 0)
+      this.omitted.add(`the trials of ${this.facts.route} did not age ${kept.join(", ")}, ${reason}`);
+    return kept.length > 0;
   }
 
   /** Call it right after the play, while the stores have its end. */

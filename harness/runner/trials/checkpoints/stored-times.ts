@@ -8,6 +8,7 @@ export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
 const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
 const SECONDS_DIGITS = 10;
+const FIELD_CHARACTERS_MAX = 40;
 /** In every time zone, an hour begins at a multiple of this. */
 const QUARTER_HOUR_MS = 900_000;
 
@@ -17,7 +18,8 @@ export interface TimeShift {
   readonly since: StoreState | undefined;
   /** Also the times inside JSON move. */
   readonly isDeep: boolean;
-  moves(epochMs: number): boolean;
+  /** `site`: such as `jobs.run_at`, or `jobs.data/until` inside a document. */
+  moves(epochMs: number, site: string): boolean;
 }
 
 /** To the second. */
@@ -30,25 +32,32 @@ export function epochMsOf(time: string): number {
 export function withShiftedTimes(state: StoreState, shift: TimeShift): StoreState {
   if (shift.seconds === 0) return state;
   const tables = [...state.tables].map(
-    ([name, table]) => [name, shiftedTable(table, shift.since?.tables.get(name), shift)] as const,
+    ([name, table]) => [name, shiftedTable(name, table, shift.since?.tables.get(name), shift)] as const,
   );
   return { ...state, tables: new Map(tables), ...(shift.seconds < 0 && { agedMs: -shift.seconds * 1000 }) };
 }
 
-function shiftedTable(table: TableState, old: TableState | undefined, shift: TimeShift): TableState {
+function shiftedTable(name: string, table: TableState, old: TableState | undefined, shift: TimeShift): TableState {
   if (table === old || table.dependency !== undefined) return table;
   const changed = [...table.rows].flatMap(([id, row]): (readonly [string, Row])[] => {
     const cells = Object.entries(row).flatMap(([column, value]) => {
       if (value === null || value === old?.rows.get(id)?.[column] || isIdentity(table, column)) return [];
       const pattern = shift.isDeep && value.startsWith("{") ? TIME_IN_JSON : WHOLE_TIME;
-      const moved = value.replace(pattern, (time) =>
-        shift.moves(epochMsOf(time)) && !isEdgeOfPeriod(time) ? shifted(time, shift.seconds) : time,
-      );
+      const moved = value.replace(pattern, (time, at: number) => {
+        const moves = !isEdgeOfPeriod(time) && shift.moves(epochMsOf(time), `${name}.${column}${fieldAt(value, at)}`);
+        return moves ? shifted(time, shift.seconds) : time;
+      });
       return moved === value ? [] : [[column, moved] as const];
     });
     return cells.length === 0 ? [] : [[id, { ...row, ...Object.fromEntries(cells) }]];
   });
   return changed.length === 0 ? table : { ...table, rows: new Map([...table.rows, ...changed]) };
+}
+
+/** Empty unless a field of a document has its value there. A name with digits may be data. */
+function fieldAt(text: string, at: number): string {
+  const [, field] = /"([a-z_]+)":\s?"?$/i.exec(text.slice(Math.max(0, at - FIELD_CHARACTERS_MAX), at)) ?? [];
+  return field === undefined ? "" : `/${field}`;
 }
 
 /** The service finds a row by such a column, so another value there makes it another row. */
