@@ -6,8 +6,10 @@ import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import type { Verdict } from "../model/run/invariant.ts";
 import { dependencyLine, keyOf, type Route, siteOf } from "../model/run/outbound.ts";
+import { isRestored } from "../model/run/related.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { callFindings } from "./ledger/call-findings.ts";
+import { recoveryQuestions } from "./trials/restored/recovery-question.ts";
 
 export interface JudgedWork {
   readonly history: History;
@@ -37,7 +39,8 @@ const LEASES = [
 ];
 
 export function workQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
-  return [...missingWork(history, scenarios), ...repeatedCalls(scenarios)];
+  const routes = history.scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
+  return [...missingWork(history, scenarios), ...recoveryQuestions(routes), ...repeatedCalls(scenarios)];
 }
 
 /** With `tables.undecided: inconclusive`, a pass needs their answers. */

@@ -116,6 +116,8 @@ export interface TrialEnd {
   readonly healedBy?: string;
   /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */
   readonly slowPoll?: string;
+  /** Its unfinished work is stored in this place, so a sweep may finish it later than the trial has looked. */
+  readonly storedIn?: string;
   /** The same trial was right when all its requests went to one replica. */
   readonly needsTwoReplicas?: true;
   /** How often its race showed when the requests were only sent at once. */

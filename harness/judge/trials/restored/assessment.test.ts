@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../../dev/testing/trial-sketch.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
+import { recoveryQuestions } from "./recovery-question.ts";
 import { reviewTrial } from "./route-judge.ts";
 import { routeObstacles } from "./route-notes.ts";
 import { routeTallies } from "./route-tallies.ts";
@@ -147,6 +148,16 @@ test("only a second play reaches the ledger, and one that waits for a slow poll 
   const slow = lost({ isSecondPlay: true, slowPoll: "the sweep" });
   expect([lost({}), lost({ isSecondPlay: true }), slow].map((one) => routeTallies(one).length)).toEqual([0, 1, 0]);
   expect(routeObstacles(slow).join()).toContain("was not tested, because the sweep runs too seldom");
+});
+
+test("work that is stored and unfinished is a question that names its setting, and no failure", () => {
+  const trial = played("A201", [order()], FAULT, { isSecondPlay: true, storedIn: "orders" });
+  const route = group({ A201: [order(), mail()] }, KEYED, [trial]);
+  expect(routeTallies(route)).toEqual([]);
+  expect(routeObstacles(route).join()).toContain("stays unfinished in orders");
+  expect(recoveryQuestions([route, route]).map(({ choices }) => choices.at(-1)?.line)).toEqual([
+    "work: { comesBackMs: 0 }",
+  ]);
 });
 
 describe("the exceptions that a verdict needs", () => {

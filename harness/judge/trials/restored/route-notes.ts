@@ -6,6 +6,7 @@ import type { RestoredGroup } from "../../../model/run/related.ts";
 import { differenceInWords, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
 import { isListedIn, isSurplus } from "./differences.ts";
+import { unfinishedWorkOf } from "./recovery-question.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
 import { assessmentsOf, countedTrials, routeLineOf } from "./route-tallies.ts";
@@ -17,10 +18,12 @@ export function routeObstacles(group: RestoredGroup): readonly string[] {
   const isOpen = restored.notTested !== undefined && restored.answer !== "untested";
   const [slow] = [...assessmentsOf(group)].find(([{ end }, found]) => end.slowPoll && isWrong(found)) ?? [];
   const ofRecovery = `the recovery after ${slow?.words} was not tested, because ${slow?.end.slowPoll} runs too seldom. Shorten its interval, or give it as work.comesBackMs`;
+  const unfinished = unfinishedWorkOf(group);
   return [
     ...obstacles,
     ...(isOpen ? [`${name} was not tested: ${restored.notTested}. ${accept}`] : []),
     ...(slow ? [ofRecovery] : []),
+    ...(unfinished ? [`${unfinished}. Give the time that a sweep may need as work.comesBackMs`] : []),
   ];
 }
 

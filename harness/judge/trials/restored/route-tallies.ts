@@ -27,11 +27,11 @@ export function assessmentsOf(group: RestoredGroup): ReadonlyMap<RestoredTrial, 
   return all;
 }
 
-/** A trial that looks wrong counts only in its second play, and only if no slow poll may still repair it. */
+/** A trial that looks wrong counts only in its second play, and only if no slow poll or sweep may still repair it. */
 export function countedTrials(group: RestoredGroup): readonly (readonly [RestoredTrial, Assessment])[] {
   return [...assessmentsOf(group)].flatMap(([trial, found]) => {
-    const { isSecondPlay, slowPoll } = trial.end;
-    if (!isWrong(found) || (isSecondPlay && !slowPoll)) return [[trial, found] as const];
+    const { isSecondPlay, slowPoll, storedIn } = trial.end;
+    if (!isWrong(found) || (isSecondPlay && !slowPoll && !storedIn)) return [[trial, found] as const];
     const asked = isSecondPlay ? undefined : askedInstead(group, trial, found);
     return asked ? [[trial, asked] as const] : [];
   });

@@ -84,6 +84,10 @@ export function isInJob({ steps }: TrialPlan): boolean {
   return steps.some((step) => (step.do === "fail" ? step.fault.at.isLate : step.do === "overtake" && step.at.isLate));
 }
 
+export function hasKill({ steps }: TrialPlan): boolean {
+  return steps.some((step) => step.do === "fail" && (step.fault.id === "kill" || step.fault.thenKills));
+}
+
 /** Trials of one family tend to fail for one cause. */
 function familyOf(plan: TrialPlan): string {
   const { kind, steps } = plan;

@@ -205,6 +205,7 @@ export class Gate implements Disposable {
     const written = placeWrittenBy(passing, result);
     if (this.#requests > 0 || this.#held) this.#polls.disturb();
     this.#polls.note(name, statement, { ...flight, result: result.result, isUnasked: this.isUnasked && !written });
+    if (this.#requests === 0 && rowsIn(result.result) === 0) this.#polls.noteFruitless(name, statement);
     if (!this.#polls.isIdle(name, result.result) || this.#writes.has(session)) {
       if (!flight.statement && rowsIn(result.result) !== 0) this.job.worker = flight.process;
       this.#noteStep(flight, name);

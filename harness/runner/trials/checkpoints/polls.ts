@@ -35,6 +35,8 @@ export class Polls {
   /** By statement, and then by process. */
   readonly #last = new Map<string, Map<unknown, Sighting>>();
   readonly #writtenAt = new Map<string, number>();
+  /** By statement: the tables of those that came without a request and found nothing, as an idle sweep does. */
+  readonly #fruitless = new Map<string, readonly string[]>();
   #epoch = 0;
 
   get size(): number {
@@ -105,6 +107,15 @@ export class Polls {
     poll.gapsMs = [...poll.gapsMs, gapMs].slice(-GAPS_KEPT);
     // A restore or a busy machine delays one poll, so that one gap is too long and the next too short.
     poll.periodMs = poll.gapsMs.toSorted((one, other) => other - one)[Math.floor(poll.gapsMs.length / 3)] ?? gapMs;
+  }
+
+  noteFruitless(name: string, statement: Statement): void {
+    this.#fruitless.set(name, tablesOf(statement));
+  }
+
+  /** The statements on this table that may be sweeps, and that came too seldom to count as polls. */
+  rareOn(table: string): readonly string[] {
+    return [...this.#fruitless].flatMap(([name, tables]) => (tables.includes(table) && !this.has(name) ? name : []));
   }
 
   /** A poll of at most this period has not looked at the last writes yet. */

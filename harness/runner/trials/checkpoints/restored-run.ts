@@ -1,6 +1,6 @@
 /** Runs the trials of one group on its checkpoints, and confirms each that looks wrong by a second play. */
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
-import type { RestoredRoute, TrialReview } from "../../../model/run/restored.ts";
+import type { RestoredRoute, TrialEnd, TrialReview } from "../../../model/run/restored.ts";
 import type { RouteJudge } from "../../../model/run/route-judge.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
@@ -13,6 +13,7 @@ import { sendRepeat } from "./final-repeat.ts";
 import type { Findings } from "./findings.ts";
 import { healerOf } from "./healing.ts";
 import { learnKeptTimes } from "./kept-times.ts";
+import { placeOfStoredWork } from "./late-recovery.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
@@ -163,7 +164,8 @@ export class RestoredRun {
     if (second === null) return { ...first, review };
     findings.add(plan, second.review);
     if (isWrong(second.review) || second.play.end.healedBy) findings.add(plan, review);
-    if (second.review.level === "failure") {
+    // Work that may only be late must not end the search for a failure.
+    if (second.review.level === "failure" && !second.play.end.storedIn) {
       const stillFails = (): boolean => this.#review(second.play).level === "failure";
       findings.addFailure({ plan, isSlow: second.play.isHanging, stillFails });
       stage.trialWatch?.fail(this.record());
@@ -204,7 +206,9 @@ export class RestoredRun {
     const { target, tools } = this.plays;
     const ended = await target.checkpoint();
     const [jobs, hasMetJob] = [jobsIn(ended), target.gate.job.worker !== undefined];
-    const mayRecover = plan.kind === "fault" && !second.review.hasSurplus && !tools.stage.target.file.work?.comesBackMs;
+    const statements = target.gate.heard.map(({ at }) => at.statement?.name);
+    const mayBeLate = plan.kind === "fault" && tools.stage.target.file.work?.comesBackMs === undefined;
+    const mayRecover = mayBeLate && !second.review.hasSurplus;
     const slowPoll =
       mayRecover &&
       target.polls.overdueAt(
@@ -225,7 +229,16 @@ export class RestoredRun {
     if (!isWrong(review)) return;
     const healedBy =
       plan.story === undefined && !plan.expects && (await healerOf(this.plays, this.later, { play, ended, review }));
+    const reviewWith = (changes: TrialEnd["changes"]): TrialReview =>
+      this.judge.review(this.record(), { ...play.record(), end: { ...play.end, changes } });
+    const storedIn =
+      mayBeLate &&
+      !healedBy &&
+      !play.end.slowPoll &&
+      review.level === "failure" &&
+      (await placeOfStoredWork(this.plays, { play, ended, review, statements, reviewWith }));
     if (healedBy) play.end.healedBy = healedBy;
+    else if (storedIn) play.end.storedIn = storedIn;
     else if (!this.findings.hasFailedLike(plan))
       Object.assign(play.end, await conditionsOf(plan, this.plays, (other) => this.#fails(other)));
   }
