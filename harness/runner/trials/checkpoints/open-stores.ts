@@ -6,25 +6,23 @@ import { storeAt } from "../../../stores/list.ts";
 import { namedStore } from "../../../stores/named-store.ts";
 import type { Stage } from "../../stage.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
-import { UserRights } from "./user-rights.ts";
+import type { UserRights } from "./user-rights.ts";
 
 export interface OpenedStores {
   /** The caller disposes of each. */
   readonly stores: readonly RestorableStore[];
-  /** The caller disposes of it too. */
-  readonly rights: UserRights;
   /** A sentence for each store that keeps its state through a restore. It grows with what the service does. */
   readonly unrestored: readonly string[];
   /** A sentence for what is restored, but has no rows to compare. It does not keep a run from passing. */
   readonly uncompared: readonly string[];
 }
 
-/** Call it before the first request that a checkpoint is to hold. */
+/** Call it before the first request that a checkpoint is to hold. With `rights`, the service obeys its row security. */
 export async function openStores({
   running,
   target,
   signal,
-}: Pick<Stage, "running" | "target" | "signal">): Promise<OpenedStores> {
+}: Pick<Stage, "running" | "target" | "signal">, rights?: UserRights): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
   const refused: string[] = [];
   const further: FurtherDatabases[] = [];
@@ -38,11 +36,10 @@ export async function openStores({
     await store.read();
   };
   const standIns = [running.dependencies?.standIns ?? [], running.processor?.standIn ?? []].flat();
-  const rights = new UserRights();
   try {
     const urls = new Map<string, string>();
     for (const [name, url] of Object.entries(running.databases))
-      urls.set(name, await rights.limit(name, url, { running, target, signal }));
+      urls.set(name, (await rights?.limit(name, url, { running, target, signal })) ?? url);
     for (const [name, url] of urls) await add(name, (await storeAt(url)?.restorable?.(url, signal)) ?? NO_SUPPORT);
     for (const [name, url] of urls) {
       const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
@@ -59,12 +56,11 @@ export async function openStores({
     stores.push(...folders.map(({ store }) => store));
     for (const { store } of folders) await store.read();
   } catch (error) {
-    await Promise.all([...stores, rights].map((one) => one[Symbol.asyncDispose]()));
+    await Promise.all(stores.map((store) => store[Symbol.asyncDispose]()));
     throw error;
   }
   return {
     stores,
-    rights,
     get uncompared() {
       return folders.flatMap((one) => one.uncompared?.() ?? []);
     },

@@ -18,7 +18,7 @@ import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
 import { StartWrites } from "./start-writes.ts";
 import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
-import type { UserRights } from "./user-rights.ts";
+import { UserRights } from "./user-rights.ts";
 
 /** A handler may write just after its response. */
 export const QUIET_MS = 10;
@@ -57,6 +57,7 @@ export class RestorableTarget implements AsyncDisposable {
   isRestartUseless = false;
   /** The times that requests name. They stay as they are. */
   readonly namedTimes = new Set<number>();
+  readonly rights: UserRights;
   readonly first: Checkpoint;
   readonly #deadlines: Deadlines;
   readonly #stage: Stage;
@@ -66,21 +67,28 @@ export class RestorableTarget implements AsyncDisposable {
   #beforeStart: Checkpoint | undefined;
 
   static async open(stage: Stage): Promise<RestorableTarget> {
-    const [opened, locks] = await settleAll([openStores(stage), stage.running.lockWaits(stage.signal)]);
+    const rights = new UserRights();
+    const opening = settleAll([openStores(stage, rights), stage.running.lockWaits(stage.signal)]);
+    const [opened, locks] = await opening.catch(async (error: unknown) => {
+      await rights[Symbol.asyncDispose]();
+      throw error;
+    });
     const first = { atMs: Date.now(), states: await settleAll(opened.stores.map((store) => store.read())) };
-    return new RestorableTarget(stage, opened, locks, first);
+    return new RestorableTarget(stage, opened, locks, rights, first);
   }
 
   private constructor(
     stage: Stage,
     opened: Awaited<ReturnType<typeof openStores>>,
     locks: LockWaits,
+    rights: UserRights,
     first: Checkpoint,
   ) {
     this.#stage = stage;
     this.#opened = opened;
     this.noise = new Noise(rulesOf(stage.target.file).ignore);
     this.#locks = locks;
+    this.rights = rights;
     this.first = first;
     this.#deadlines = new Deadlines(first.atMs);
     this.gate = new Gate(stage.running, this.polls);
@@ -100,10 +108,6 @@ export class RestorableTarget implements AsyncDisposable {
   /** What is restored but not compared, in sentences. */
   get uncompared(): readonly string[] {
     return this.#opened.uncompared;
-  }
-
-  get rights(): UserRights {
-    return this.#opened.rights;
   }
 
   /** Learns the polls, and what changes without a request. Resolves to the latter. */
