@@ -15,6 +15,7 @@ import { fieldsOf } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
 import { siblingsOf } from "./siblings.ts";
+import { isRefusedForSession } from "./used-sessions.ts";
 import { aimedAt, asOtherUsers } from "./variants.ts";
 
 /** For each way to choose them. So the trials grow with the routes, and not with their square. */
@@ -77,7 +78,8 @@ async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Exten
   if (!works && (isTwin || (afterEffect.length === 0 && plays.main.onceBy !== "event"))) return false;
   const both = await plays.of([name, other]);
   if (!works && both.play.open.length > 0) return false;
-  await plays.of([other, name]);
+  const reversed = await plays.of([other, name]);
+  if (works && reversed.play.open.length > 0 && (await isRefusedForSession(route, [name, other]))) return false;
   const theirs = { member: other, points: works ? alone.points : both.points };
   const holds = heldTrials(ofRequest(ours), theirs, extent.isQuick).filter(
     ({ steps: [step] }) => works || afterEffect.some(({ at }) => step?.do === "overtake" && step.at === at),

@@ -11,6 +11,7 @@ import { furtherObjects } from "./further-objects.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { withRaised } from "./raised-amounts.ts";
 import { type Series, siblingsOf } from "./siblings.ts";
+import { isRefusedForSession } from "./used-sessions.ts";
 
 export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
 
@@ -40,6 +41,7 @@ export async function raceAfter(
   const { reading } = (await plays.of([one, other], start)).trial.end.responses.at(-1) ?? {};
   // An error may only mean that the service was not made for such amounts.
   if (limit.raised && reading !== "refusal") return;
+  if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
   const handler = await handlerOf(run, one, start);
   const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
   const plans: readonly TrialPlan[] = [
