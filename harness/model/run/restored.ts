@@ -110,6 +110,8 @@ export interface TrialEnd {
   readonly agedMs?: number;
   /** Each time that they were aged, with the age that they then had in all. */
   readonly ageings?: readonly { readonly at: number; readonly ms: number }[];
+  /** Only for a clean trial: it has waited until keys expired, so it explains only a trial with a fault, which waits too. */
+  readonly hasOutlastedKeys?: true;
   /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial is accused. */
   readonly isSecondPlay?: true;
   /** The later request of the journey after which the state was right. */

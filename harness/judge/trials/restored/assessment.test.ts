@@ -160,6 +160,12 @@ test("work that is stored and unfinished is a question that names its setting, a
   ]);
 });
 
+test("a clean play that has outlasted its keys explains a trial with a fault, and no fast one", () => {
+  const waited = played("A201", [order()], { kind: "clean" }, { hasOutlastedKeys: true });
+  const route = group({ A201: [order(), item()] }, KEYED, [waited]);
+  expect([FAULT, {}].map((more) => levelOf(route, played("A201", [order()], more)))).toEqual(["right", "failure"]);
+});
+
 describe("the exceptions that a verdict needs", () => {
   const withRules = (route: RestoredGroup, rules: object) => ({ ...route, rules: { ...route.rules, ...rules } });
 

@@ -26,9 +26,11 @@ export function sequencesFor(group: RestoredGroup, trial: RestoredTrial): readon
 export function playsFor(group: RestoredGroup, trial: RestoredTrial): readonly RestoredTrial[] {
   const wanted = new Set(sequencesFor(group, trial).map((one) => JSON.stringify(one)));
   const hasWaited = trial.end.agedMs !== undefined || trial.end.isSecondPlay;
+  const isInTime = ({ agedMs, hasOutlastedKeys }: RestoredTrial["end"]): boolean =>
+    (hasWaited || !agedMs) && (!hasOutlastedKeys || trial.fault !== undefined);
   return group.trials.filter(
     ({ kind, story, sent, end }) =>
-      kind === "clean" && story === trial.story && (hasWaited || !end.agedMs) && wanted.has(JSON.stringify(sent)),
+      kind === "clean" && story === trial.story && isInTime(end) && wanted.has(JSON.stringify(sent)),
   );
 }
 

@@ -32,6 +32,8 @@ interface Manner extends Pick<RestoreOptions, "skipsIds"> {
   readonly agedMs?: number | undefined;
   /** It waits this long in real time, in which delayed jobs of the checkpoint become due. */
   readonly waitsMs?: number;
+  /** It waits so that keys expire. */
+  readonly outlastsKeys?: boolean;
 }
 
 interface Learning {
@@ -141,6 +143,7 @@ export class CleanPlays implements PlaySetting {
     await this.lookBeforeJobs(play);
     if (manner.waitsMs) await sleep(manner.waitsMs, undefined, { signal: this.tools.stage.signal });
     await this.target.settle(this.quietMs, manner.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
+    if (manner.outlastsKeys) play.end.hasOutlastedKeys = true;
     const { agedMs } = manner;
     for (const ms of agedMs === undefined ? [] : new Set([Math.min(AGES_MS.lease, agedMs), agedMs])) {
       await play.ageTo(ms);

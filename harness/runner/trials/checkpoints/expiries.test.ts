@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Row } from "../../../model/run/store-state.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
-import type { Checkpoint } from "./checkpoint.ts";
+import { type Checkpoint, changedRows } from "./checkpoint.ts";
 import { Expiries } from "./expiries.ts";
 import { maskedChanges } from "./masked-changes.ts";
 
@@ -12,10 +12,11 @@ const at = (atMs: number, ...rows: Row[]): Checkpoint => ({
 const base = at(0, { key: "code:1", value: "a", expires: new Date(5_000).toISOString() });
 
 function kindsUntil(expiries: Expiries, to: Checkpoint): readonly string[] {
+  for (const row of changedRows(base, to)) expiries.note(row, base, to);
   const changes = maskedChanges(base, to, {
     beganMs: 0,
     secrets: [],
-    isLeftOut: (row) => expiries.hasRunOut(row, base, to),
+    isLeftOut: (row) => expiries.hasRunOut(row, to),
   });
   return changes.map(({ kind }) => kind);
 }

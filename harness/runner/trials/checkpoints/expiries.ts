@@ -11,19 +11,29 @@ export class Expiries {
   /** By place: the shortest time from the start of a play to the expiry of a key that it has changed. */
   readonly #lifeMs = new Map<string, number>();
 
-  /** The key was there before the play, and only the clock has removed it. Call it with each changed row. */
-  hasRunOut({ place, before, after }: ChangedRow, from: Checkpoint, to: Checkpoint): boolean {
-    const { key, expires } = after ?? before ?? {};
-    if (!expires || !isInRedis({ table: place })) return false;
-    const [atMs, id] = [Date.parse(expires), `${place} ${key}`];
+  /** Call it with each row that a play has changed. */
+  note(row: ChangedRow, from: Checkpoint, to: Checkpoint): void {
+    const { place, after } = row;
+    const expiry = expiryOf(row);
+    if (expiry === undefined) return;
+    const { id, atMs } = expiry;
     this.#lifeMs.set(place, Math.min(atMs - from.atMs, this.#lifeMs.get(place) ?? Infinity));
-    if (after !== undefined) return false;
-    if (atMs > to.atMs + READING_MS) this.#deleted.add(id);
-    return !this.#deleted.has(id);
+    if (after === undefined && atMs > to.atMs + READING_MS) this.#deleted.add(id);
+  }
+
+  /** The key was there before, and only the clock has removed it. */
+  hasRunOut(row: ChangedRow, to: Checkpoint): boolean {
+    const expiry = row.after === undefined ? expiryOf(row) : undefined;
+    return expiry !== undefined && expiry.atMs <= to.atMs + READING_MS && !this.#deleted.has(expiry.id);
   }
 
   /** A key of this place may expire during a play of that length. */
   mayRunOut(place: string, playMs: number): boolean {
     return (this.#lifeMs.get(place) ?? Infinity) <= playMs + READING_MS;
   }
+}
+
+function expiryOf({ place, before, after }: ChangedRow): { readonly id: string; readonly atMs: number } | undefined {
+  const { key, expires } = after ?? before ?? {};
+  return expires && isInRedis({ table: place }) ? { id: `${place} ${key}`, atMs: Date.parse(expires) } : undefined;
 }

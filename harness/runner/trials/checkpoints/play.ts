@@ -144,7 +144,9 @@ export class Play {
   /** Reads the stores. */
   async look(): Promise<TrialEnd["changes"]> {
     const { target } = this.setting;
-    this.end.changes = target.changes(this.base, await target.checkpoint(), (place) => this.setting.writes(place));
+    this.end.changes = target.changesOfPlay(this.base, await target.checkpoint(), (place) =>
+      this.setting.writes(place),
+    );
     return this.end.changes;
   }
 

@@ -7,7 +7,7 @@ import { differencesBetween, type StateChange, siteOfDifference } from "../../..
 import type { StoreState } from "../../../model/run/store-state.ts";
 import type { Stage } from "../../stage.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
-import { type Checkpoint, changedRows } from "./checkpoint.ts";
+import { type ChangedRow, type Checkpoint, changedRows } from "./checkpoint.ts";
 import { Deadlines } from "./deadlines.ts";
 import { Expiries } from "./expiries.ts";
 import { Gate } from "./gate.ts";
@@ -133,15 +133,15 @@ export class RestorableTarget implements AsyncDisposable {
     return checkpoint;
   }
 
-  /** With `isOfRequests`, which knows the places that requests write, the usual writes of a start are left out. */
-  changes(from: Checkpoint, to: Checkpoint, isOfRequests?: (place: string) => boolean): readonly StateChange[] {
-    return maskedChanges(from, to, {
-      beganMs: this.first.atMs,
-      secrets: this.#stage.secrets,
-      deadlines: this.#deadlines,
-      isLeftOut: (row) =>
-        this.expiries.hasRunOut(row, from, to) ||
-        (isOfRequests !== undefined && this.startWrites.has(row, isOfRequests(row.place))),
+  changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
+    return this.#changes(from, to, (row) => this.expiries.hasRunOut(row, to));
+  }
+
+  /** Without the usual writes of a start. `isOfRequests` knows the places that requests write. */
+  changesOfPlay(base: Checkpoint, now: Checkpoint, isOfRequests: (place: string) => boolean): readonly StateChange[] {
+    return this.#changes(base, now, (row) => {
+      this.expiries.note(row, base, now);
+      return this.expiries.hasRunOut(row, now) || this.startWrites.has(row, isOfRequests(row.place));
     });
   }
 
@@ -240,6 +240,11 @@ export class RestorableTarget implements AsyncDisposable {
     await Promise.allSettled(
       [this.#locks, this.rights, ...this.#opened.stores].map((one) => one[Symbol.asyncDispose]()),
     );
+  }
+
+  #changes(from: Checkpoint, to: Checkpoint, isLeftOut: (row: ChangedRow) => boolean): readonly StateChange[] {
+    const masks = { beganMs: this.first.atMs, secrets: this.#stage.secrets, deadlines: this.#deadlines };
+    return maskedChanges(from, to, { ...masks, isLeftOut });
   }
 
   /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */

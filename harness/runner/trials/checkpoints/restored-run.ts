@@ -251,10 +251,11 @@ export class RestoredRun {
     const { trial, end } = second.play;
     const { places, nearest } = await this.#reviewInFull(second);
     const usual = new Set(this.plays.trials[0]?.end.changes.map(({ place }) => place));
-    const mayBeOfTime = (place: string): boolean =>
-      (hasMetJob && !usual.has(place)) || this.plays.target.expiries.mayRunOut(place, waitsMs);
-    if (isWrong(this.#review(second.play)) && places.some(mayBeOfTime))
-      await this.plays.of(nearest, trial.plan, { isPatient: true, waitsMs, agedMs: end.agedMs });
+    const mayBeOfJob = hasMetJob && places.some((place) => !usual.has(place));
+    const mayRunOut = (place: string): boolean => this.plays.target.expiries.mayRunOut(place, waitsMs);
+    const outlastsKeys = !mayBeOfJob && trial.plan.kind === "fault" && places.some(mayRunOut);
+    if (isWrong(this.#review(second.play)) && (mayBeOfJob || outlastsKeys))
+      await this.plays.of(nearest, trial.plan, { isPatient: true, waitsMs, outlastsKeys, agedMs: end.agedMs });
   }
 
   /** Undefined: it was not reached. */
