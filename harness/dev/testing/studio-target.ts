@@ -1,14 +1,14 @@
-/** The target file of studio-server.ts. */
+/** The target file of studio-server.ts, or of club-server.ts. */
 import { join } from "node:path";
 
 /** `routes`: those that its test uses, such as `lessons,refunds`. */
-export function studioTarget(routes: string, env: Readonly<Record<string, string>> = {}) {
+export function studioTarget(routes: string, env: Readonly<Record<string, string>> = {}, name = "studio") {
   const run = (file: string): string => `exec node ${join(import.meta.dirname, file)}`;
   const urls = { DATABASE_URL: "${postgres}", BANK_URL: "${dependency.bank}", MAIL_URL: "${dependency.mail}" };
   return {
-    name: "studio",
+    name,
     start: {
-      command: run("studio-server.js"),
+      command: run(`${name}-server.js`),
       env: { PORT: "${port}", ...urls, ROUTES: routes, ...env },
       ready: "GET /health",
     },
@@ -19,6 +19,6 @@ export function studioTarget(routes: string, env: Readonly<Record<string, string
       },
       mail: { ignoresKeys: true, respond: { "POST /mails": { body: {} } } },
     },
-    journeys: { smoke: { command: run("studio-test.js") } },
+    journeys: { smoke: { command: run(`${name}-test.js`) } },
   };
 }

@@ -1,0 +1,74 @@
+/**
+ * A correct service that a run could break by what it does itself: by ageing a time, by copying a session, by a restart,
+ * or by looking too early. `BROKEN` gives each route a defect. Its test is club-test.ts.
+ */
+import { randomUUID } from "node:crypto";
+import { type Call, query, refusal, serve, transaction } from "./studio-kit.ts";
+
+const { BANK_URL, BROKEN, ROUTES = "", SWEEP_MS = "600000" } = process.env;
+
+await query(`select pg_advisory_xact_lock(1);
+  create table if not exists boots (id serial primary key, version int);
+  create table if not exists visitors (cookie text primary key, token text);
+  create table if not exists members (name text primary key);
+  create table if not exists passes (name text primary key, state text, made_at timestamptz, held_until timestamptz);
+  create table if not exists letters (key text primary key, state text);
+  create table if not exists stamps (key text primary key, cents int);
+  insert into boots (version) values (30)`);
+
+/** The key of the charge has the time of the pass. The broken one has that of its lease. */
+async function sellPass(): Promise<void> {
+  const pass = await query(`insert into passes values ('ann', 'open', now(), now() + interval '30 s')
+    on conflict (name) do update set held_until = excluded.held_until
+    where passes.state = 'open' and passes.held_until < now() returning ${BROKEN ? "held_until" : "made_at"}::text`);
+  if (pass === undefined) throw refusal((await query("select state from passes"))?.[0] === "paid" ? 409 : 503);
+  const { ok } = await fetch(`${BANK_URL}/charges`, { method: "POST", headers: { "idempotency-key": `${pass}` } });
+  if (!ok) throw refusal(502);
+  await query("update passes set state = 'paid'");
+}
+
+async function openSession({ response }: Call): Promise<unknown> {
+  const [cookie, token] = [randomUUID(), randomUUID()];
+  await query("insert into visitors values ($1, $2)", cookie, token);
+  response.setHeader("set-cookie", `sid=${cookie}`);
+  return { csrf_token: token };
+}
+
+/** It ends the session of the visitor. The broken one has one place, and checks that without a lock. */
+async function addMember({ body, response }: Call): Promise<void> {
+  const cookie = response.req.headers.cookie?.slice("sid=".length);
+  if (!(await query("select 1 from visitors where cookie = $1 and token = $2", cookie, body["csrf_token"])))
+    throw refusal(403);
+  if (BROKEN && (await query("select 1 from members"))) throw refusal(409);
+  await transaction(async (query) => {
+    if (!(await query("insert into members values ($1) on conflict do nothing returning 1", body["name"])))
+      throw refusal(409);
+    await query("delete from visitors where cookie = $1", cookie);
+  });
+  response.setHeader("set-cookie", `sid=${randomUUID()}`);
+}
+
+/** The broken one stores nothing before its response. */
+async function takeLetter({ key }: Call): Promise<void> {
+  if (!BROKEN) await query("insert into letters values ($1, 'open') on conflict do nothing", key);
+  setTimeout(() => stamp(key).catch(console.error), 20);
+}
+
+async function stamp(key: unknown): Promise<void> {
+  await query(
+    `with done as (update letters set state = 'done' where key = $1)
+    insert into stamps values ($1, 85) on conflict do nothing`,
+    key,
+  );
+}
+
+async function sweep(): Promise<void> {
+  const open = await query("select key from letters where state = 'open'");
+  if (open !== undefined) await stamp(open[0]);
+}
+
+if (ROUTES.includes("letters") && !BROKEN) setInterval(() => sweep().catch(console.error), Number(SWEEP_MS));
+serve(
+  { "POST /passes": sellPass, "GET /form": openSession, "POST /members": addMember, "POST /letters": takeLetter },
+  async () => undefined,
+);
