@@ -51,6 +51,11 @@ test.each([
   ["2030-06-05 12:00:00", "2030-06-05 12:00:00"],
   ["paid at 2030-05-05 12:00:00", "paid at 2030-05-05 12:00:00"],
 ])("%s is %s when it is 65 s older", (at, older) => {
-  const shift = { seconds: -65, since: undefined, isDeep: true, moves: (ms: number) => Math.abs(ms - beganMs) < 60_000 };
+  const shift = {
+    seconds: -65,
+    since: undefined,
+    isDeep: true,
+    moves: (ms: number) => Math.abs(ms - beganMs) < 60_000,
+  };
   expect(withShiftedTimes(stateOf({ id: "1", at }), shift)).toMatchObject(stateOf({ id: "1", at: older }));
 });

@@ -18,11 +18,10 @@ export interface OpenedStores {
 }
 
 /** Call it before the first request that a checkpoint is to hold. With `rights`, the service obeys its row security. */
-export async function openStores({
-  running,
-  target,
-  signal,
-}: Pick<Stage, "running" | "target" | "signal">, rights?: UserRights): Promise<OpenedStores> {
+export async function openStores(
+  { running, target, signal }: Pick<Stage, "running" | "target" | "signal">,
+  rights?: UserRights,
+): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
   const refused: string[] = [];
   const further: FurtherDatabases[] = [];
