@@ -15,6 +15,8 @@ export interface Trace {
   readonly isAlone?: true;
   /** The stores of the service whose statements were not heard, such as `MongoDB`. Left out: none. */
   readonly unseen?: readonly string[];
+  /** Its statements are those of SQLite, which has no `for update`. */
+  readonly isOfSqlite?: true;
   /** The service has more than one SQL database, so a transaction may be unable to hold two of its writes. */
   readonly hasSeveralDatabases?: true;
   readonly logs: readonly TracedLog[];

@@ -167,7 +167,15 @@ export class TrialTraces implements Disposable {
       .map((step) => (isPoll(step) ? { ...step, isBackground: true as const } : step));
     const isCut = heard.isCut || whole.isCut || steps.length > STEPS_MAX;
     const stores = storesOf(this.#stage, ofSqlite.length > 0);
-    return { steps: steps.slice(0, STEPS_MAX), isCut, isAlone: true, ...stores, logs: [] };
+    const isOfSqlite = ofSqlite.length > 0 && Object.keys(this.#stage.running.databases).length === 0;
+    return {
+      steps: steps.slice(0, STEPS_MAX),
+      isCut,
+      isAlone: true,
+      ...stores,
+      ...(isOfSqlite && { isOfSqlite }),
+      logs: [],
+    };
   }
 }
 

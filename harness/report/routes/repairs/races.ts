@@ -136,7 +136,7 @@ function inRedis({ read }: StaleCheck): Words {
 }
 
 function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read, missed }: StaleCheck): Words {
-  const isSqlite = history.trace?.unseen?.includes("SQLite") === true;
+  const isSqlite = history.trace?.isOfSqlite === true;
   const lock = (how: string): string =>
     isSqlite
       ? "Read and write in one transaction that starts with `begin immediate`."
