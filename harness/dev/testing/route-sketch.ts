@@ -24,6 +24,8 @@ export interface RouteSketch extends Partial<RestoredRoute> {
   readonly statuses?: readonly [number, number];
   /** In place of `table` and `rows`: what one clean request changes, what two do, and what the trial does. */
   readonly changes?: Partial<Record<"once" | "twice" | "found", readonly StateChange[]>>;
+  /** Both requests go to one replica, so the record cannot tell their steps apart. */
+  readonly isOneReplica?: boolean;
   readonly trial?: Partial<ConfirmedTrial>;
   readonly end?: Partial<TrialEnd>;
   readonly statements?: readonly StatementSketch[];
@@ -31,9 +33,9 @@ export interface RouteSketch extends Partial<RestoredRoute> {
 
 export function reportOfRoutes(routes: readonly RouteSketch[], untested: readonly string[] = []): Report {
   const sketch = new HistorySketch().withoutGroundTruth();
-  for (const [index, { statuses = [201, 201] }] of routes.entries())
+  for (const [index, { statuses = [201, 201], isOneReplica }] of routes.entries())
     for (const [replica, status] of statuses.entries())
-      sketch.attempt({ operation: `trial-${index}`, key: null, replica }, 0, 20, answer(status));
+      sketch.attempt({ operation: `trial-${index}`, key: null, replica: isOneReplica ? 0 : replica }, 0, 20, answer(status));
   const groups = routes.map(
     (one, index): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group: groupOfRoute(one, index) }),
   );
@@ -57,6 +59,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
     trial,
     end,
     statements = [],
+    isOneReplica,
     ...facts
   } = sketch;
   const name = `${facts.route} #${index + 1}`;
@@ -87,7 +90,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
     words: "two requests",
     hasOneDatabase: true,
     end: { ...own.end, isSecondPlay: true, ...end },
-    trace: { steps: statements.map(statementOf), isCut: false, hasStatements: true, logs: [] },
+    trace: { steps: statements.map(statementOf).map((step) => (isOneReplica ? { ...step, replica: 0 } : step)), isCut: false, hasStatements: true, logs: [] },
     ...trial,
   };
   return {

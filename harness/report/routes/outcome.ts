@@ -51,5 +51,5 @@ export function hasSuccess({ trial }: Outcome): boolean {
 function lacksItsWrite(outcome: Outcome): boolean {
   const { worst, assessment } = outcome;
   const isWritten = assessment.changes.some(({ place }) => place === worst?.change.place);
-  return hasSuccess(outcome) && worst?.side === "missing" && worst.change.kind === "insert" && !isWritten;
+  return hasSuccess(outcome) && worst?.side === "missing" && worst.change.kind !== "call" && !isWritten;
 }

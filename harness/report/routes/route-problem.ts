@@ -5,6 +5,7 @@ import { amountsOf, wordsOf } from "../../judge/trials/restored/route-tallies.ts
 import { routeAt } from "../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { resourceNameOf, rowNameOf } from "../failures/resource-name.ts";
 import { hasPassedLimit, hasSuccess, hasTwoWinners, type Outcome } from "./outcome.ts";
@@ -62,6 +63,7 @@ function whatHappened(outcome: Outcome): string {
   const { kind, worst } = outcome;
   if (hasPassedLimit(outcome)) return "a user got past a limit";
   if (hasTwoWinners(outcome)) return "both requests succeed where only one may,";
+  if (worst && isRefusedAtLimit(outcome.trial)) return `a refused request still changed ${siteOfDifference(worst)}`;
   const ofResponse = OF_RESPONSES[kind];
   if (ofResponse !== undefined || worst === undefined) return ofResponse ?? "the user got a wrong response";
   if (worst.change.kind === "call") return ofCall(outcome, worst);
@@ -137,6 +139,7 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
     return `after ${isOfRedis ? "a Redis error" : FAULTS[fault.id]}${momentOf(trial)}`;
   }
   if (end.hasExpired) return `when ${end.isInJob ? "its job" : "it"} pauses until a lease expires`;
+  if (isRefusedAtLimit(trial)) return "at a limit";
   if (kind === "repeat") return plan?.start ? "after a late repeat" : "after a repeat";
   if (keyUse?.by === "payload") return `when the key comes with another ${keyUse.field}`;
   if (kind === "variation") return `when another ${keyUse?.by === "user" ? "user" : "request"} sends the key`;
@@ -154,4 +157,8 @@ function momentOf({ end, trace }: ConfirmedTrial): string {
     (step) => step.worker !== undefined || (step.type === "statement" && step.isBackground && step.kind === "write"),
   );
   return isOfJob || trace === undefined ? " in its job" : " that follows the response";
+}
+
+function isRefusedAtLimit({ kind, plan }: ConfirmedTrial): boolean {
+  return kind === "repeat" && plan !== undefined && isRaceForLimit(plan);
 }

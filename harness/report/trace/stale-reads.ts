@@ -34,15 +34,19 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
   const endOf = ({ step, end = step }: Deed): number => end.endedAt ?? Infinity;
   return statements.flatMap((read) => {
     const { kind, at, endedAt, text } = read.step;
-    if (kind !== "read" || endedAt === null || read.makers.length > 1) return [];
+    if (kind !== "read" || endedAt === null) return [];
     const isOfJob = read.makers.length === 0;
     const own = deeds.filter((one) => isSameActor(one, read));
     const isGuarded = own.filter(isStatement).some((one) => one.step.at <= at && guards(one, read.step));
     if (isGuarded || / for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
     if (!isOfJob && later.some((one) => isStatement(one) && wasStopped(one) && canSee(read.step, one.step))) return [];
-    // Two runs of a job may share a process. Then both have found the row before either has written it.
-    const twin = statements.find(({ step }) => isOfJob && step.at > at && step.text === text && rowsOf(step));
+    // Two runs of a job, or two requests, may share a process. Then both have read before either has written.
+    const isShared = read.makers.length > 1;
+    const isTwin = ({ step }: Deed<TracedStatement>): boolean =>
+      step.at > at && step.text === text && (isShared ? step.result === read.step.result : isOfJob && Boolean(rowsOf(step)));
+    const twin = statements.find(isTwin);
+    if (isShared && twin === undefined) return [];
     const missed = statements.find((one) => {
       if (!isLasting(one) || !canSee(read.step, one.step) || endOf(one) <= endedAt) return false;
       if (twin !== undefined)

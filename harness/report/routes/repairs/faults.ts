@@ -7,7 +7,10 @@ import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf }
 export function earlyAcknowledgement(seen: Seen): Repair | undefined {
   const { trial, violation, first, statements, history, route } = seen;
   const [request] = history.attempts;
-  if (!trial.end.isInJob || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success")
+  // Only the trace shows that a statement of SQLite follows the response.
+  const refusedAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? 0;
+  const isLate = trial.end.isInJob || refusedAt > (request?.completedAt ?? Infinity);
+  if (!isLate || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success")
     return undefined;
   const isOfJob = ({ step }: Statement): boolean => step.worker !== undefined || step.isBackground === true;
   if (request === undefined || statements.some((one) => isOfJob(one) && one.step.kind === "write" && isChange(one)))

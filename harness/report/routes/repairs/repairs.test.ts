@@ -37,7 +37,7 @@ describe("a race", () => {
   test("a lost update is blamed on the read of its row, among other stale reads", () => {
     const [once, twice] = [[set("balance", "0", "30")], [set("balance", "0", "60")]];
     const route = { ...RACE, onceBy: {}, repeat: { effect: "runs-again", status: 201 } } as const;
-    const reads = [["select * from visits"], ["select count(*) from orders"], ["select * from wallets"]] as const;
+    const reads = [["select * from wallets where owner = ?"], ["select * from wallets"], ["select * from visits"], ["select count(*) from orders"]] as const;
     const writes = ["update visits set at = ?", INSERT, "update wallets set balance = ?"];
     expect(advised({ ...route, changes: { once, twice, found: once } }, ...raced(reads, writes))).toBe(
       "do not write back a value that may be stale @ select * from wallets",
@@ -51,6 +51,12 @@ describe("a race", () => {
     const check = `select id from orders ${condition}`;
     const reads = [["select rank from orders order by rank", NONE] as const, [check, NONE] as const];
     expect(advised(RACE, ...raced(reads, [INSERT]))).toBe(`${title} @ ${check}`);
+  });
+
+  test("in one process, a check is blamed only if both requests have read before either writes", () => {
+    const [check, route] = ["select id from orders where name = ?", { ...RACE, isOneReplica: true }];
+    expect(advised(route, ...raced([[check, NONE]], [INSERT]))).toMatch(/^let a unique constraint .* @ select id/);
+    expect(advised(route, [0, check, NONE], [0, INSERT], [1, check, NONE], [1, INSERT])).toMatch(/^no repair/);
   });
 
   test("a passed limit is blamed on the count, and gets no unique constraint first", () => {
@@ -176,6 +182,10 @@ describe("a fault", () => {
     expect(advised(LOST, [0, read], [0, INSERT, { ...LATE, ...FAILS }])).toBe(
       `store the work before you acknowledge it @ ${read}`,
     );
+  });
+
+  test("a write to SQLite that is refused after the response gets the same repair", () => {
+    expect(advised({ ...LOST, end: {} }, [0, INSERT, { ...LATE, ...FAILS }])).toMatch(/^store the work before/);
   });
 
   test("a commit after the response is named", () => {

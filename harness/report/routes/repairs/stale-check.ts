@@ -1,4 +1,7 @@
 /** Chooses, among the stale reads of a race, the one on which its request has decided. */
+import { byRanks } from "../../../core/by-ranks.ts";
+import { lineText } from "../../../core/source-line.ts";
+import { isSurplus } from "../../../judge/trials/restored/differences.ts";
 import { writesOnce } from "../../../judge/trials/restored/right-ends.ts";
 import { isRecord } from "../../../judge/trials/restored/roles/roles.ts";
 import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
@@ -34,8 +37,9 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
 
 function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: boolean): StaleCheck {
   const { read, missed } = stale;
+  const mayBeOwn = (one: Statement): boolean => isSameActor(one, read) || read.makers.length > 1;
   const own = statements.filter(
-    (one) => isLasting(one) && isSameActor(one, read) && one.step.at > read.step.at && isAt(one, read.step.reads),
+    (one) => isLasting(one) && mayBeOwn(one) && one.step.at > read.step.at && isAt(one, read.step.reads),
   );
   const isWrong = (side: string): boolean => wrong.some((one) => one.side === side && isAt(missed, [one.change.place]));
   const isOfEffect = writesOnce(group).some(
@@ -44,7 +48,8 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   const update = own.find((one) => !one.step.text.startsWith("insert") && isAt(one, missed.step.writes));
   const isSet = update !== undefined && !isIncrement(update) && Boolean(rowsOf(read.step) ?? 1);
   const [worst] = wrong;
-  const isOverwritten = isSet && worst?.side === "other" && update.step.writes.includes(baseNameOf(worst.change.place));
+  // A lost update leaves too little. Too much shows that another check has let both requests pass.
+  const isOverwritten = isSet && worst?.side === "other" && !isSurplus(worst) && update.step.writes.includes(baseNameOf(worst.change.place));
   const isInserted = missed.step.text.startsWith("insert");
   const found = { ...stale, write: update ?? own[0] };
   if (isOverwritten) return { ...found, kind: "overwrite" };
@@ -56,13 +61,20 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   return { ...found, kind: "other" };
 }
 
-/** A check is seldom sorted or joined. Of equal reads, the one in the transaction of the write counts. */
 function likeliest(checks: readonly StaleCheck[]): StaleCheck | undefined {
-  const costOf = ({ kind, read: { step }, write }: StaleCheck): number =>
-    8 * Number(kind === "sum" && !AGGREGATE.test(step.text)) +
-    4 * Number(step.transaction !== write?.step.transaction) +
-    (kind === "absence" || kind === "sum"
-      ? 2 * Number(/\border by\b/.test(step.text)) + Number(step.reads.length > 1)
-      : 0);
-  return checks.toSorted((one, other) => costOf(one) - costOf(other))[0];
+  return checks.toSorted((one, other) => byRanks(costsOf(one), costsOf(other)))[0];
+}
+
+function costsOf({ kind, read: { step }, write }: StaleCheck): readonly number[] {
+  const isElsewhere = Number(step.transaction !== write?.step.transaction);
+  if (kind === "overwrite") {
+    // An earlier read may only check the owner. The value comes from the read nearest to the write, in the code and in time.
+    const callers = write?.step.source?.map(lineText) ?? [];
+    const shared = (step.source ?? []).filter((line) => callers.includes(lineText(line)));
+    return [-shared.length, isElsewhere, -step.at];
+  }
+  if (kind !== "absence" && kind !== "sum") return [isElsewhere];
+  // A check is seldom sorted or joined.
+  const isList = kind === "sum" && !AGGREGATE.test(step.text);
+  return [Number(isList), isElsewhere, Number(/\border by\b/.test(step.text)), Number(step.reads.length > 1)];
 }

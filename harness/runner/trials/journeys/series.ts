@@ -2,6 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { Failure } from "../../../core/fail.ts";
+import { until } from "../../../environment/until.ts";
 import type { AfterRepeats, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "../../../plan/trials/route-trials.ts";
 import { endingWith } from "../../../plan/trials/trial-steps.ts";
@@ -12,6 +13,9 @@ import { type JourneyRoute, join } from "./journey-route.ts";
 import { withRaised } from "./raised-amounts.ts";
 import { type Series, siblingsOf } from "./siblings.ts";
 import { isRefusedForSession } from "./used-sessions.ts";
+
+const LATE_COMMIT_MS = 400;
+const LOOK_EVERY_MS = 20;
 
 export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
 
@@ -37,8 +41,12 @@ export async function raceAfter(
   const { run } = route;
   const { plays } = run;
   const { one, other, ...start } = await startAfter(route, series, limit);
-  if ((await plays.of([one], start)).play.open.length > 0) return;
-  const { reading } = (await plays.of([one, other], start)).trial.end.responses.at(-1) ?? {};
+  const alone = await plays.of([one], start);
+  if (alone.play.open.length > 0) return;
+  const { responses, changes } = (await plays.of([one, other], start)).trial.end;
+  const { reading } = responses.at(-1) ?? {};
+  // The search for the limit was wrong, if there is room for both.
+  if (!limit.hasRoom && reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes)) return;
   // An error may only mean that the service was not made for such amounts.
   if (limit.raised && reading !== "refusal") return;
   if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
@@ -46,7 +54,7 @@ export async function raceAfter(
   const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
   const plans: readonly TrialPlan[] = [
     // The refusal must leave nothing. It may mark an object of its own as failed.
-    ...(limit.objects || limit.hasRoom ? [] : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
+    ...(limit.objects || limit.hasRoom || reading === "success" ? [] : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
     ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
     ...burstTrials(ours, other),
   ];
@@ -87,9 +95,10 @@ async function repeatUntilRefused(route: JourneyRoute, { nth }: Series, play: Pl
     const before = play.end.changes;
     const [response] = await play.send([join(route, nth(count + 1))], 0);
     if (play.hasMetRateLimit) break;
-    // A page refuses with the status of a success.
-    const isIgnored = count > 0 && before.length > 0 && plays.target.isEqual(await play.look(), before);
-    if (response?.reading !== "success" || isIgnored) return count;
+    if (response?.reading !== "success") return count;
+    // A page refuses with the status of a success. A service may also commit after its response.
+    const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
+    if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT_MS, LOOK_EVERY_MS))) return count;
     if (count === 0) await play.look();
   }
   return Infinity;

@@ -1,4 +1,5 @@
 /** Which of the differences of a failure does the most harm. Values decide, and a name only breaks a tie or lowers a log. */
+import { byRanks } from "../../../../core/by-ranks.ts";
 import { DAMAGES, type Damage } from "../../../../model/run/damage.ts";
 import type { RestoredGroup } from "../../../../model/run/related.ts";
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
@@ -10,10 +11,7 @@ import { promisesOnce } from "./roles.ts";
 /** The worst first. */
 export function byHarm(group: RestoredGroup, differences: readonly StateDifference[]): readonly StateDifference[] {
   const ranks = new Map(differences.map((one) => [one, ranksOf(group, one)]));
-  return differences.toSorted((one, other) => {
-    const gaps = ranks.get(one)?.map((rank, at) => rank - (ranks.get(other)?.[at] ?? 0));
-    return gaps?.find((gap) => gap !== 0) ?? 0;
-  });
+  return differences.toSorted((one, other) => byRanks(ranks.get(one) ?? [], ranks.get(other) ?? []));
 }
 
 export function damageOf(group: RestoredGroup, difference: StateDifference): Damage {
