@@ -67,7 +67,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["that fails ends its journey", "that hangs ends its journey", "that sends nothing ends its journey"],
     ["keys in memory are tested with a restart", "also behind a rate limit", "that equal plays write differently"],
   ],
-  "harness/runner/trials/journeys/own-causes.integration": ["each route of the club fails", "waits for a sweep is a"],
+  "harness/runner/trials/journeys/own-causes.integration": [
+    "each route of the club fails",
+    "waits for a sweep is a",
+    "signs up later",
+  ],
   "harness/runner/trials/journeys/races.integration": [
     ["races fail for a distant limit", "with locks, these races pass", "each step of a held race"],
   ],

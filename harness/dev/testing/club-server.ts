@@ -14,6 +14,8 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists passes (name text primary key, state text, made_at timestamptz, held_until timestamptz);
   create table if not exists letters (key text primary key, state text);
   create table if not exists stamps (key text primary key, cents int);
+  create table if not exists guests (token text primary key, name text unique);
+  create table if not exists tips (scope text, key text, guest text, cents int, primary key (scope, key));
   insert into boots (version) values (30)`);
 
 /** The key of the charge has the time of the pass. The broken one has that of its lease. */
@@ -62,6 +64,23 @@ async function stamp(key: unknown): Promise<void> {
   );
 }
 
+async function addGuest({ body }: Call): Promise<unknown> {
+  const token = randomUUID();
+  if (!(await query("insert into guests values ($1, $2) on conflict do nothing returning 1", token, body["name"])))
+    throw refusal(409);
+  return { token };
+}
+
+/** The broken one shares the keys between its guests. */
+async function addTip({ key, response }: Call): Promise<unknown> {
+  const token = response.req.headers.authorization?.slice("Bearer ".length);
+  const [guest] = (await query("select name from guests where token = $1", token)) ?? [];
+  if (guest === undefined) throw refusal(401);
+  const scope = BROKEN ? "all" : guest;
+  await query("insert into tips values ($1, $2, $3, 50) on conflict do nothing", scope, key, guest);
+  return { guest: (await query("select guest from tips where scope = $1 and key = $2", scope, key))?.[0] };
+}
+
 async function sweep(): Promise<void> {
   const open = await query("select key from letters where state = 'open'");
   if (open !== undefined) await stamp(open[0]);
@@ -69,6 +88,13 @@ async function sweep(): Promise<void> {
 
 if (ROUTES.includes("letters") && !BROKEN) setInterval(() => sweep().catch(console.error), Number(SWEEP_MS));
 serve(
-  { "POST /passes": sellPass, "GET /form": openSession, "POST /members": addMember, "POST /letters": takeLetter },
+  {
+    "POST /passes": sellPass,
+    "GET /form": openSession,
+    "POST /members": addMember,
+    "POST /letters": takeLetter,
+    "POST /guests": addGuest,
+    "POST /tips": addTip,
+  },
   async () => undefined,
 );

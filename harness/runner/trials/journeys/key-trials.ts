@@ -1,11 +1,15 @@
 /** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
+import type { FixedRequest } from "../checkpoints/play.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
 import { sharesRow } from "./pair-trials.ts";
-import { asOtherUsers, withOtherFields, withUsedKeys } from "./variants.ts";
+import { asOtherUsers, type OfOtherUser, withNewKey, withOtherFields, withUsedKeys } from "./variants.ts";
 
 /** A long suite has hundreds of later requests. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
+const UNAUTHORIZED = 401;
+
+type Effect = "unknown-user" | "refused" | "same" | "other";
 
 /** The repeat comes after the request's own jobs, after later requests, and at the end of the journey. */
 export const tryLateRepeats: Phase = async (route, { isQuick }) => {
@@ -35,20 +39,55 @@ export const tryOtherUses: Phase = async (route) => {
     const expects = request.onceBy === "header" ? [[name]] : [[name], [name, other]];
     if (effect === "other") await run.try(sequenceTrial("variation", [name, other], { expects }));
   }
-  for (const other of asOtherUsers(request, all).map((one) => join(route, one))) {
-    // With the same effect, it is another session of the same user.
-    if ((await effectAlone(route, other)) !== "same")
-      await run.try(sequenceTrial("variation", [name, other], { expects: [[name], [name, other]] }));
-  }
+  await tryOtherUsers(route);
   for (const other of withUsedKeys(request, all).map((one) => join(route, one)))
     await run.try(sequenceTrial("variation", [other], { expects: [[], [other]] }));
 };
 
+async function tryOtherUsers(route: JourneyRoute): Promise<void> {
+  const { request, run, all } = route;
+  const { name } = request;
+  const others = asOtherUsers(request, all);
+  const effects: Effect[] = [];
+  for (const other of others.map((one) => join(route, one))) {
+    effects.push(await effectAlone(route, other));
+    // With the same effect, it is another session of the same user.
+    if (effects.at(-1) !== "same")
+      await run.try(sequenceTrial("variation", [name, other], { expects: [[name], [name, other]] }));
+  }
+  if (effects.includes("other") || !effects.includes("unknown-user")) return;
+  for (const other of others.filter((_, at) => effects[at] === "unknown-user"))
+    if (await tryLaterUser(route, other)) return;
+  if (effects.every((effect) => effect === "unknown-user"))
+    run.omitted.add(
+      `the key of ${request.route} was not tried for another user, who gets 401 there. Sign in both users before that request`,
+    );
+}
+
+/** The test signs this user in only later, so the key comes then. False: it stays untried. */
+async function tryLaterUser(route: JourneyRoute, other: OfOtherUser): Promise<boolean> {
+  const { request, run } = route;
+  const { plays } = run;
+  // A later checkpoint lacks what the process has remembered.
+  if (plays.restoring.restarts || !laterThan(route).includes(other.donor)) return false;
+  const from = { story: `after ${other.donor.name}`, start: { after: other.donor.name } };
+  plays.checkpoints.set(from.story, other.donor.after);
+  const withFreshKey = (one: FixedRequest) => plays.of([join(route, withNewKey({ ...request, ...one }, 1))], from);
+  const [ours, theirs] = [await withFreshKey(request), await withFreshKey(other)];
+  // Another session of the same user has the same effect.
+  const isSameUser = plays.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
+  if (theirs.play.open.length > 0) return theirs.trial.end.responses[0]?.status !== UNAUTHORIZED;
+  if (ours.play.open.length > 0) return false;
+  if (isSameUser) return true;
+  await run.try(sequenceTrial("variation", [other.name], { ...from, expects: [[], [other.name]] }));
+  return true;
+}
+
 /** Compared with the recorded request. */
-async function effectAlone({ run }: JourneyRoute, member: string): Promise<"refused" | "same" | "other"> {
+async function effectAlone({ run }: JourneyRoute, member: string): Promise<Effect> {
   const { plays } = run;
   const play = await plays.send(sequenceTrial("clean", [member]), (one) => one.send([member], 0));
   await plays.lookBeforeJobs(play);
-  if (play.open.length > 0) return "refused";
+  if (play.open.length > 0) return play.end.responses[0]?.status === UNAUTHORIZED ? "unknown-user" : "refused";
   return play.end.changes.length > 0 && run.judge.hasOtherEffect(run.record(), play.record()) ? "other" : "same";
 }

@@ -55,3 +55,15 @@ test.each([
   },
   TIMEOUT_MS,
 );
+
+test.each([
+  [{ BROKEN: "1" }, "fail", "the second user got the first user's tip"],
+  [{}, "pass", "PASS"],
+])(
+  "the key of a user is tried for one who signs up later: %j is a %s",
+  async (env, result, words) => {
+    const { output, results } = await club("tips", env);
+    expect([results, output], output).toEqual([[result], expect.stringContaining(words)]);
+  },
+  TIMEOUT_MS,
+);

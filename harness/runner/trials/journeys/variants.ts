@@ -12,6 +12,11 @@ const FIELDS_MAX = 24;
 const USERS_MAX = 2;
 const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZG";
 
+export interface OfOtherUser extends FixedRequest {
+  /** The request whose credentials it has. */
+  readonly donor: JourneyRequest;
+}
+
 /** The same key with another value, for each field of the body. */
 export function withOtherFields(one: JourneyRequest): readonly FixedRequest[] {
   return bodyFieldsOf(one.request)
@@ -24,7 +29,7 @@ export function withOtherFields(one: JourneyRequest): readonly FixedRequest[] {
 }
 
 /** The same request and key, with the credentials of another request. */
-export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]): readonly FixedRequest[] {
+export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]): readonly OfOtherUser[] {
   const own = credentialsOf(one);
   const others = new Map(all.map((other) => [String(credentialsOf(other)), other]));
   const names = (pairs: typeof own): string => String(pairs.map(([name]) => name.toLowerCase()).sort());
@@ -33,7 +38,7 @@ export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]
     .slice(-USERS_MAX)
     .map(([, other]) => {
       const headers = [...headersOf(one.request).filter(([name]) => !isCredential(name)), ...credentialsOf(other)];
-      return copyOf(one, `as the user of ${other.name}`, changed(one.request, { headers }));
+      return { ...copyOf(one, `as the user of ${other.name}`, changed(one.request, { headers })), donor: other };
     });
 }
 
