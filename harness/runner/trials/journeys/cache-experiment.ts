@@ -6,7 +6,7 @@ import { withoutIds } from "../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import { type Checkpoint, tablesIn } from "../checkpoints/checkpoint.ts";
 import { CleanPlays } from "../checkpoints/clean-plays.ts";
-import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
+import { POLL_MS_MAX, type RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { TrialTools } from "../related/trial.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -38,21 +38,25 @@ export async function cachesIn(
     const results: Result[] = [];
     for (const one of [filler, ...later]) {
       const plays = new CleanPlays(tools, target, one, one === filler ? one.settled : one.before);
-      if (!results.includes("changed")) results.push(await playWithout(plays, one, place));
+      if (results.includes("changed")) break;
+      const result = await playWithout(plays, one, place, 0);
+      // A poll may have found the job of only one of the two plays.
+      const mayBeEarly = result === "changed" && target.polls.size > 0;
+      results.push(mayBeEarly ? await playWithout(plays, one, place, POLL_MS_MAX) : result);
     }
     if (results.includes("filled") && !results.includes("changed")) caches.push(place);
   }
   return caches;
 }
 
-async function playWithout(plays: CleanPlays, request: JourneyRequest, place: string): Promise<Result> {
+async function playWithout(plays: CleanPlays, request: JourneyRequest, place: string, pollMs: number): Promise<Result> {
   const { target, checkpoints } = plays;
   const start = checkpoints.get(undefined) ?? request.before;
   checkpoints.set(place, without(start, place));
   const playFrom = async (story: { story?: string }) => {
     const play = await plays.begin(sequenceTrial("clean", [request.name], story));
     const [response] = await play.send([request.name], 0);
-    await target.settle(LATE_MS);
+    await target.settle(LATE_MS, pollMs);
     const [end, [outcome]] = [await target.checkpoint(), play.outcomes];
     const body = outcome?.kind === "responded" ? withoutIds(outcome.body.text) : "";
     return { base: play.base, end, status: response?.status, body, changes: target.changes(play.base, end) };
