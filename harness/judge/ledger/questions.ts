@@ -4,7 +4,7 @@ import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { PROCESSOR } from "../../model/run/outbound.ts";
+import { PROCESSOR, routeAt } from "../../model/run/outbound.ts";
 import { GROUP_SCENARIOS, isRestored, keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -116,10 +116,11 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
   const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name));
+  const isCall = (name: string): boolean => isRoute(name) || routeAt(name).dependency !== "";
   const isRoute = (name: string): boolean => groups.some(({ restored }) => restored.route === name);
   const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one)).join(", ")];
   const ofTables = [
-    places && `Idemproof cannot tell whether writes to ${places} are effects`,
+    places && `Idemproof cannot tell whether ${names.every(isCall) ? "calls" : "writes"} to ${places} are effects`,
     ofFailures && `Idemproof cannot tell whether what it found on ${ofFailures} is a defect`,
   ].flatMap((text) => (text ? `${text}: answer each question with one of its lines` : []));
   if (run?.undecided === undefined) {

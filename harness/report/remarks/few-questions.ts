@@ -22,8 +22,9 @@ export function withFewQuestions(warnings: readonly Warning[], watched: Report["
   return [...topics.map(joinedQuestion), ...warnings.filter((one) => !isQuestion(one))];
 }
 
-function isAboutTable({ choices }: Warning): boolean {
-  return choices.some(({ line }) => line.startsWith("tables."));
+function isAboutTable({ name = "", choices }: Warning): boolean {
+  // `tables.count` also takes the route of a call.
+  return !/^[A-Z]+ \//.test(name) && choices.some(({ line }) => line.startsWith("tables."));
 }
 
 /** One line answers all questions about a route, so they stay with its first one. */

@@ -12,6 +12,7 @@ import { WEIGHTS } from "../../ledger/harm.ts";
 import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
+import { doubtAboutCall } from "./roles/calls.ts";
 
 const known = new WeakMap<RestoredGroup, ReadonlyMap<RestoredTrial, Assessment>>();
 
@@ -63,13 +64,17 @@ export function choicesAt(group: RestoredGroup, difference: StateDifference): Qu
   const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
   if (difference.change.kind !== "call" || !dependency)
     return choicesFor([site], group.rules, difference.side === "missing");
-  return [
+  const choices = [
     { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },
     { when: "if this call is no effect", line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]` },
+  ];
+  // `allowed` would permit far more than this call.
+  if (doubtAboutCall(group, difference)) return choices;
+  const other =
     difference.side === "missing"
       ? { when: "if a fault may lose it", line: `dependencies.${dependency}.atMostOnce: true` }
-      : { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
-  ];
+      : { when: "if each request is a new one", line: routeLineOf(group, "allowed") };
+  return [...choices, other];
 }
 
 function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment): readonly Tally[] {

@@ -37,7 +37,12 @@ describe("a race", () => {
   test("a lost update is blamed on the read of its row, among other stale reads", () => {
     const [once, twice] = [[set("balance", "0", "30")], [set("balance", "0", "60")]];
     const route = { ...RACE, onceBy: {}, repeat: { effect: "runs-again", status: 201 } } as const;
-    const reads = [["select * from wallets where owner = ?"], ["select * from wallets"], ["select * from visits"], ["select count(*) from orders"]] as const;
+    const reads = [
+      ["select * from wallets where owner = ?"],
+      ["select * from wallets"],
+      ["select * from visits"],
+      ["select count(*) from orders"],
+    ] as const;
     const writes = ["update visits set at = ?", INSERT, "update wallets set balance = ?"];
     expect(advised({ ...route, changes: { once, twice, found: once } }, ...raced(reads, writes))).toBe(
       "do not write back a value that may be stale @ select * from wallets",
@@ -110,6 +115,23 @@ describe("a repeat", () => {
     expect(advised({ rows: 2 }, [0, claim, KEY], [0, INSERT], [1, claim, again], [1, INSERT])).toBe(
       `go on only if this statement has changed a row @ ${claim}`,
     );
+  });
+
+  test.each([
+    ["payments", { amount: "30" }, "go on only if"],
+    ["customers", {}, "no repair @ update wallets"],
+  ])("an insert into %s %j that changes no row gets: %s", (table, cells, start) => {
+    const changes = {
+      once: [row(table, cells), set("balance", "0", "30")],
+      found: [row(table, cells), set("balance", "0", "60")],
+    };
+    const [insert, update] = [
+      `insert into ${table} values (?) on conflict do nothing`,
+      "update wallets set balance = balance + ?",
+    ];
+    expect(
+      advised({ changes }, [0, insert], [0, update], [1, insert, { result: "INSERT 0 0" }], [1, update]),
+    ).toContain(start);
   });
 
   test("the lock of a row is no lookup of the key", () => {

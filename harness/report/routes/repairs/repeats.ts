@@ -1,5 +1,8 @@
 /** Repairs for a request that takes effect again when it comes a second time. */
-import { type Deed, isAt, isChange, isLasting, isSameActor, note, rowsOf } from "../../trace/timeline.ts";
+import { writesOnce } from "../../../judge/trials/restored/right-ends.ts";
+import { amountIn } from "../../../judge/trials/restored/roles/rank.ts";
+import { isInbox } from "../../../judge/trials/restored/roles/roles.ts";
+import { type Deed, isAt, isChange, isLasting, isSameActor, isWrite, note, rowsOf } from "../../trace/timeline.ts";
 import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 
 /** The repeat finds the trace of the first request, and still writes. */
@@ -22,9 +25,16 @@ export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): 
 }
 
 /** The store has told the second request that it is late, and that request goes on. */
-export function ignoredGuard({ statements, effects, violation }: Seen): Repair | undefined {
-  const isGuard = ({ step }: Statement): boolean =>
-    step.writes.length > 0 && rowsOf(step) === 0 && (step.hasKey === true || /^(update|delete) /.test(step.text));
+export function ignoredGuard({ statements, effects, violation, group, route }: Seen): Repair | undefined {
+  // An insert that only makes sure that a row exists, such as that of a customer, guards nothing.
+  const receipts = writesOnce(group)
+    .filter((change) => change.kind === "insert" && !route.places.includes(change.place))
+    .filter((change) => isInbox(group, change.place) || amountIn(group, { change, side: "extra" }) !== undefined)
+    .map(({ place }) => place);
+  const isGuard = (one: Statement): boolean =>
+    isWrite(one) &&
+    rowsOf(one.step) === 0 &&
+    (one.step.hasKey === true || /^(update|delete) /.test(one.step.text) || isAt(one, receipts));
   const isLate = (guard: Statement): boolean =>
     statements.some((one) => one.step.text === guard.step.text && isLasting(one) && !isSameActor(one, guard));
   const guard = statements.find(
