@@ -35,7 +35,7 @@ export async function saveSnapshots(
   for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
     const path = resolve(directory, snapshotNameOf(name, journey));
     const own = groups.filter(({ restored }) => restored.journey === name);
-    const seen = [...grouped(own, (one) => lineOf(one, journey))].map(([line, ways]) => seenRouteOf(line, ways));
+    const seen = [...grouped(own, (one) => lineOf(one, own, journey))].map(([line, ways]) => seenRouteOf(line, ways));
     const old = snapshotTextAt(path);
     // A part of the routes would leave out some logs of a snapshot that has had notes for them.
     const isWhole = own.length > 0 && (extent !== "some" || Object.keys(journey.saved ?? {}).length === 0);
@@ -65,12 +65,12 @@ function logsIn(groups: readonly RestoredGroup[]): readonly string[] {
 }
 
 /** A route moves to its present name, unless the line with its former name has an answer or shows a regression. */
-function lineOf(
-  { restored: { route, formerRoute = route, answer, wasSafe } }: RestoredGroup,
-  journey: JourneyFile,
-): string {
+function lineOf({ restored }: RestoredGroup, all: readonly RestoredGroup[], journey: JourneyFile): string {
+  const { route, formerRoute = route } = restored;
   const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);
-  const isFormer = (answer || wasSafe) && !lines.includes(plainRoute(route)) && lines.includes(plainRoute(formerRoute));
+  // One former name may stand for several routes, and its line needs all of them.
+  const stays = all.some(({ restored: one }) => one.formerRoute === formerRoute && (one.answer || one.wasSafe));
+  const isFormer = stays && !lines.includes(plainRoute(route)) && lines.includes(plainRoute(formerRoute));
   return plainRoute(isFormer ? formerRoute : route);
 }
 
