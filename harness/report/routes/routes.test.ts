@@ -208,6 +208,7 @@ test("many routes that no journey reaches are one line in the short views", () =
     expect(view).not.toContain("/r29");
   }
   for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])]) expect(view).toContain("/r29");
+  expect(htmlReport(report, [])).toMatch(/<details><summary>no journey reaches 30 routes.*\/r29<\/p><\/details>/);
   expect(briefReport(reportWith(5), PLAIN).match(/no journey reaches it/g)).toHaveLength(5);
 });
 
