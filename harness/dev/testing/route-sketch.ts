@@ -35,7 +35,12 @@ export function reportOfRoutes(routes: readonly RouteSketch[], untested: readonl
   const sketch = new HistorySketch().withoutGroundTruth();
   for (const [index, { statuses = [201, 201], isOneReplica }] of routes.entries())
     for (const [replica, status] of statuses.entries())
-      sketch.attempt({ operation: `trial-${index}`, key: null, replica: isOneReplica ? 0 : replica }, 0, 20, answer(status));
+      sketch.attempt(
+        { operation: `trial-${index}`, key: null, replica: isOneReplica ? 0 : replica },
+        0,
+        20,
+        answer(status),
+      );
   const groups = routes.map(
     (one, index): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group: groupOfRoute(one, index) }),
   );
@@ -90,7 +95,12 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
     words: "two requests",
     hasOneDatabase: true,
     end: { ...own.end, isSecondPlay: true, ...end },
-    trace: { steps: statements.map(statementOf).map((step) => (isOneReplica ? { ...step, replica: 0 } : step)), isCut: false, hasStatements: true, logs: [] },
+    trace: {
+      steps: statements.map(statementOf).map((step) => (isOneReplica ? { ...step, replica: 0 } : step)),
+      isCut: false,
+      hasStatements: true,
+      logs: [],
+    },
     ...trial,
   };
   return {

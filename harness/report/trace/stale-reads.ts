@@ -44,7 +44,9 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
     // Two runs of a job, or two requests, may share a process. Then both have read before either has written.
     const isShared = read.makers.length > 1;
     const isTwin = ({ step }: Deed<TracedStatement>): boolean =>
-      step.at > at && step.text === text && (isShared ? step.result === read.step.result : isOfJob && Boolean(rowsOf(step)));
+      step.at > at &&
+      step.text === text &&
+      (isShared ? step.result === read.step.result : isOfJob && Boolean(rowsOf(step)));
     const twin = statements.find(isTwin);
     if (isShared && twin === undefined) return [];
     const missed = statements.find((one) => {

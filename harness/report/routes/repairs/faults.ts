@@ -10,8 +10,7 @@ export function earlyAcknowledgement(seen: Seen): Repair | undefined {
   // Only the trace shows that a statement of SQLite follows the response.
   const refusedAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? 0;
   const isLate = trial.end.isInJob || refusedAt > (request?.completedAt ?? Infinity);
-  if (!isLate || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success")
-    return undefined;
+  if (!isLate || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success") return undefined;
   const isOfJob = ({ step }: Statement): boolean => step.worker !== undefined || step.isBackground === true;
   if (request === undefined || statements.some((one) => isOfJob(one) && one.step.kind === "write" && isChange(one)))
     return undefined;

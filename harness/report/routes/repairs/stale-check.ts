@@ -49,7 +49,11 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   const isSet = update !== undefined && !isIncrement(update) && Boolean(rowsOf(read.step) ?? 1);
   const [worst] = wrong;
   // A lost update leaves too little. Too much shows that another check has let both requests pass.
-  const isOverwritten = isSet && worst?.side === "other" && !isSurplus(worst) && update.step.writes.includes(baseNameOf(worst.change.place));
+  const isOverwritten =
+    isSet &&
+    worst?.side === "other" &&
+    !isSurplus(worst) &&
+    update.step.writes.includes(baseNameOf(worst.change.place));
   const isInserted = missed.step.text.startsWith("insert");
   const found = { ...stale, write: update ?? own[0] };
   if (isOverwritten) return { ...found, kind: "overwrite" };

@@ -54,7 +54,9 @@ export async function raceAfter(
   const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
   const plans: readonly TrialPlan[] = [
     // The refusal must leave nothing. It may mark an object of its own as failed.
-    ...(limit.objects || limit.hasRoom || reading === "success" ? [] : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
+    ...(limit.objects || limit.hasRoom || reading === "success"
+      ? []
+      : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
     ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
     ...burstTrials(ours, other),
   ];
