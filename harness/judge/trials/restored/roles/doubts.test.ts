@@ -94,3 +94,17 @@ test.each([
   const trial = played("A500 A201", [order(), entry(), entry()], FAULT);
   expect(levelIn(judged, trial)).toBe(level);
 });
+
+test.each([
+  ["true", "question"],
+  ["false", "failure"],
+])("a repeated event that is stored again with the flag %s is a %s", (flag, level) => {
+  const stored = (value: string, id: string) => [
+    row("notices", { gross: "25.50", flag: value }),
+    row("links", { notice_id: id }),
+  ];
+  const once = [order(), ...stored("false", "1")];
+  const twice = [...once, ...stored(flag, "2")];
+  const judged = group({ A201: once, "A201 A201": twice }, { onceBy: { A: "event" } });
+  expect(levelIn(judged, played("A201 A201", twice, { kind: "repeat" }))).toBe(level);
+});

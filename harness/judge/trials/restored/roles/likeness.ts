@@ -3,7 +3,12 @@
  * a question of a failure. Only a snapshot of an earlier release still takes one as a note.
  */
 import type { RestoredGroup } from "../../../../model/run/related.ts";
-import { isNumeric, type StateDifference, siteOfDifference } from "../../../../model/run/state-changes.ts";
+import {
+  isNumeric,
+  type StateChange,
+  type StateDifference,
+  siteOfDifference,
+} from "../../../../model/run/state-changes.ts";
 import { senseOfColumn, senseOfTable } from "../../../footprints/usual-names.ts";
 import { differencesFrom } from "../differences.ts";
 import { isOfEachTry, playsFor, writesOfRequest, writesOnce } from "../right-ends.ts";
@@ -18,6 +23,8 @@ import {
   namedAmountsIn,
 } from "./names.ts";
 
+const FLAG = /(^|_)(flag|flagged|duplicate|ignored|rejected|invalid)$/i;
+
 /** Why the difference may be harmless. Undefined: nothing suggests that. */
 export function likenessOf(difference: StateDifference, comparison: Comparison): string | undefined {
   const { group } = comparison;
@@ -25,6 +32,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
   if (isBookkeepingBesideEffect(group, difference)) return "it looks like a count of tries or a sort order";
   if (isRecordBesideEffect(group, difference)) return "it looks like a log, a cache, or a record of keys";
   return (
+    likeFlaggedRepeat(difference, comparison) ??
     likeRecordOfTry(difference, comparison) ??
     likeBestEffort(difference, comparison) ??
     likeLastWriter(difference, comparison)
@@ -90,6 +98,21 @@ function isRecordBesideEffect(group: RestoredGroup, difference: StateDifference)
 
 function hasLastingWrite(group: RestoredGroup, besides: string): boolean {
   return writesOnce(group).some(({ place, expires }) => !expires && !isNamedAsRecord(place) && place !== besides);
+}
+
+/** The service stores each delivery of an event, and flags a repeat. A row of nothing but ids may link to it. */
+function likeFlaggedRepeat({ change, side }: StateDifference, { group, differences }: Comparison): string | undefined {
+  const isFlagged = ({ place, cells }: StateChange): boolean =>
+    isOfEachTry(group, place) &&
+    writesOnce(group).some(
+      (first) =>
+        first.place === place &&
+        Object.keys(cells).some((one) => FLAG.test(one) && cells[one] === "true" && first.cells[one] === "false"),
+    );
+  if (side !== "extra" || change.kind !== "insert" || group.restored.onceBy[group.name] !== "event") return undefined;
+  const isLink = isOfEachTry(group, change.place) && Object.keys(change.cells).every((one) => /(^|_)id$/.test(one));
+  const rows = isLink ? differences.flatMap((one) => (one.side === "extra" ? one.change : [])) : [change];
+  return rows.some(isFlagged) ? "the service stores the repeat, and flags it" : undefined;
 }
 
 function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clean }: Comparison): string | undefined {
