@@ -58,7 +58,7 @@ export function keysInMemory({ trial, last, effects }: Seen): Repair | undefined
     id: "share-keys",
     about: effects.at(-1)?.step,
     title: "keep the keys where every process sees them",
-    text: "Insert the key under a unique index, in the transaction of this write. Memory is also lost in each restart.",
+    text: "Store the key in a database, under a unique index, before the work or in its transaction. Memory is also lost in each restart.",
     facts: ["A repeat to the same replica is safe. A repeat to another one takes effect again."],
   };
 }
