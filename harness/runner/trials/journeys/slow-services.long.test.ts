@@ -57,7 +57,7 @@ test("the delayed job of an earlier request is not blamed on a trial", async () 
   expect(stdout, stderr).toContain("FAIL");
   expect(await routesIn(directory), stdout).toEqual({
     "POST /payments":
-      "the user got a success, but the payment was not stored after a database error (0 new rows in payments, not 1)",
+      "the user got a success, but the payment was not stored after a database error (0 new rows in payments, not 1, amount 5)",
     "POST /archive": "but it adds a row to events",
   });
 }, 180_000);
