@@ -91,7 +91,7 @@ export function repeatedByErrorPath({ first, route, violation }: Seen): Repair |
   );
 }
 
-export function severalTransactions({ first, fitsTransaction, trial: { plan, end } }: Seen): Repair | undefined {
+export function severalTransactions({ first, last, fitsTransaction, trial: { plan, end } }: Seen): Repair | undefined {
   const [step] = plan?.steps ?? [];
   if (!fitsTransaction || end.isInJob || step?.do !== "fail") return undefined;
   const { id, at, isAfter } = step.fault;
@@ -99,13 +99,18 @@ export function severalTransactions({ first, fitsTransaction, trial: { plan, end
     (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
   const errorAt = first.find((one) => one.step.hasFailed)?.step.at ?? Infinity;
   const kept = first.findLast((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
+  // A refused read stops the writes behind it too. The retry shows them.
+  const isSkipped = (one: Statement): boolean =>
+    isLasting(one) && first.every(({ step }) => step.text !== one.step.text);
+  const skipped = at.kind === "read" && id === "write-refused" ? last.find(isSkipped)?.step.writes[0] : undefined;
+  const place = stopsWrite ? at.place : skipped;
   // After a success, the error was swallowed, and a transaction alone would lose all of the work.
-  if (!stopsWrite || kept === undefined || end.responses[0]?.reading === "success") return undefined;
+  if (place === undefined || kept === undefined || end.responses[0]?.reading === "success") return undefined;
   return {
     id: "commit-writes-together",
     about: kept.step,
     title: "commit all writes of the request in one transaction",
     text: "A fault between two transactions leaves one without the other.",
-    facts: [`${quoted(kept)} is committed, and the later write to ${at.place} is not.`],
+    facts: [`${quoted(kept)} is committed, and the later write to ${place} is not.`],
   };
 }

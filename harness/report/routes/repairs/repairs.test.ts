@@ -229,6 +229,22 @@ describe("a fault", () => {
     ).toBe(`keep a job until its work is done @ ${take}`);
   });
 
+  test("a refused read between two writes gets the advice of one transaction, and one after the last write does not", () => {
+    const step = {
+      do: "fail",
+      member: "",
+      fault: { id: "write-refused", at: { kind: "read", place: "wallets" } },
+    } as const;
+    const route = { ...TWICE, trial: { ...FAULT, plan: { kind: "fault", words: "", steps: [step] } } } as const;
+    const steps: StatementSketch[] = [
+      [0, INSERT],
+      [0, "select * from wallets", FAILS],
+      [1, INSERT],
+    ];
+    expect(advised(route, ...steps, [1, "update wallets set balance = ?"])).toMatch(/^commit all writes/);
+    expect(advised(route, ...steps)).toMatch(/^no repair/);
+  });
+
   test("a swallowed error is named", () => {
     const changes = { once: [row("boards"), row("orders", { amount: "50" })], found: [row("boards")] };
     expect(advised({ trial: FAULT, changes }, [0, "insert into boards values (?)"], [0, INSERT, FAILS])).toBe(
