@@ -2,8 +2,7 @@
 import { differencesBetween } from "../../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
-import type { Rule } from "./policy.ts";
-import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
+import { OF_WHOLE_ROUTE, type Rule, weightOf } from "./policy.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
 import { saysFailed } from "./signs.ts";
@@ -64,7 +63,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "asked-route",
     level: "note",
     when: "The state is wrong too, and the rule `installer` or `copied-session` asks about it",
-    applies: (found) => found.differences.length > 0 && (isInstaller(found) || hasCopiedSession(found)),
+    applies: (found) => found.differences.some((one) => OF_WHOLE_ROUTE.includes(weightOf(one, found).rule)),
   },
   { id: "response", level: "failure", when: "Any other response", applies: () => true },
 ];

@@ -108,3 +108,12 @@ test.each([
   const judged = group({ A201: once, "A201 A201": twice }, { onceBy: { A: "event" } });
   expect(levelIn(judged, played("A201 A201", twice, { kind: "repeat" }))).toBe(level);
 });
+
+test("an installer that refuses every retry is a question, also if it has written only a log", () => {
+  const once = [row("users", { password: "[hash]" })];
+  const judged = group(
+    { A201: once, "A201 A409": once },
+    { ...REFUSES, route: "POST /setup", ofEachRequest: ["hits"] },
+  );
+  expect(levelIn(judged, played("A500 A500", [row("hits")], FAULT))).toBe("question");
+});
