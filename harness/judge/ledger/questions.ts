@@ -116,11 +116,11 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
   const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name));
-  const isCall = (name: string): boolean => isRoute(name) || routeAt(name).dependency !== "";
   const isRoute = (name: string): boolean => groups.some(({ restored }) => restored.route === name);
-  const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one)).join(", ")];
+  const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one))];
+  const steps = places.every((place) => routeAt(place).dependency !== "") ? "calls" : "writes";
   const ofTables = [
-    places && `Idemproof cannot tell whether ${names.every(isCall) ? "calls" : "writes"} to ${places} are effects`,
+    places.length > 0 && `Idemproof cannot tell whether ${steps} to ${places.join(", ")} are effects`,
     ofFailures && `Idemproof cannot tell whether what it found on ${ofFailures} is a defect`,
   ].flatMap((text) => (text ? `${text}: answer each question with one of its lines` : []));
   if (run?.undecided === undefined) {

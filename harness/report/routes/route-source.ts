@@ -1,13 +1,12 @@
 /** The line of code that a failed trial names. */
 import type { Source } from "../../core/source-line.ts";
-import type { TracedStep } from "../../model/run/trace.ts";
 import { type Deed, isAt, isLasting, isStatement, isWrite, placeOf } from "../trace/timeline.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
 /** That of the step to change. A library may send that step, so the next likeliest step with a line stands in for it. */
 export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
   const steps = [repair?.about, repair?.sharedStep, ...likelyDeeds(seen).map(({ step }) => step)];
-  return steps.find((step): step is TracedStep => step?.source !== undefined)?.source;
+  return steps.find((step) => step?.source)?.source;
 }
 
 function likelyDeeds({ deeds, statements, effects, last, route, history, violation }: Seen): readonly Deed[] {

@@ -2,6 +2,7 @@
  * The one rule for a trial on a checkpoint: its state and its responses are those of one clean sequence. Four steps
  * apply it: differences.ts, violation.ts, roles/roles.ts, and policy.ts.
  */
+import { byRanks } from "../../../core/by-ranks.ts";
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import type { TrialReview } from "../../../model/run/restored.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
@@ -52,8 +53,8 @@ export function isWrong(assessment: Assessment): boolean {
 
 /** The worst level decides first. Among equals, the shorter sequence explains better. */
 function byDistance(one: Assessment, other: Assessment): number {
-  const gaps = LEVELS.map((level) => countAt(one, level) - countAt(other, level));
-  return gaps.find((gap) => gap !== 0) ?? one.clean.sent.length - other.clean.sent.length;
+  const ranksOf = (found: Assessment) => [...LEVELS.map((level) => countAt(found, level)), found.clean.sent.length];
+  return byRanks(ranksOf(one), ranksOf(other));
 }
 
 /** A row counts once, however many of its cells differ. */

@@ -3,14 +3,14 @@ import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { toldCauses } from "../failures/told-causes.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
-import { foldedRoutes, routeRows } from "../route-rows.ts";
+import { foldedRoutes } from "../route-rows.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
 
 export function Routes({ report }: { report: Report }): VNode | null {
   const { rows, folded } = foldedRoutes(report);
   if (rows.length === 0 && folded === undefined) return null;
   // A hundred such rows would push the first failure off the screen.
-  const unreached = routeRows(report).filter(({ route }) => rows.every((one) => one.route !== route));
+  const unreached = (report.routes ?? []).filter(({ isUnreached }) => isUnreached);
   const [causes, leftOut] = [toldCauses(report), leftOutOfRoutes(report)];
   return (
     <table id="routes">

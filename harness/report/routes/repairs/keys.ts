@@ -124,7 +124,7 @@ export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }
   if (!claim?.step.hasKey || others.length > 0 || !isUndone || trial.end.isInJob || last.includes(claim))
     return undefined;
   const findsIt = last.some(
-    ({ step }) => step.hasKey && [...step.reads, ...step.writes].some((table) => claim.step.writes.includes(table)),
+    (one) => one.step.hasKey && tablesOf(one).some((table) => claim.step.writes.includes(table)),
   );
   if (!findsIt || last.some(isLasting)) return undefined;
   const facts = [

@@ -88,7 +88,7 @@ test.each([
   expect(readStream(`{"step":1}\n${end}\n`, '{"step":1}\n{"type":"done"}\n', LINES)).toBe(reading);
 });
 
-test("an error that the recorded stream has too is none, and a further one counts", () => {
+test("an error event counts only if the recorded stream does not have it too", () => {
   const [skipped, recorded] = ["event: error\ndata: row 3\n\n", `event: error\ndata: row 3\n\n${DONE}`];
   expect([recorded, skipped + recorded].map((one) => readStream(one, recorded, EVENTS))).toEqual([
     "success",

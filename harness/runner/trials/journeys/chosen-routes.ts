@@ -5,7 +5,7 @@ import { TestFailure } from "./record-test.ts";
 
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
-  readonly #seen = new Set<string>();
+  /** By route, for each route that was seen. */
   readonly #formerNames = new Map<string, string>();
   /** A route that any shard may test, by its journey. */
   readonly spares = new Map<string, string>();
@@ -16,7 +16,6 @@ export class ChosenRoutes {
 
   wants(journey: string, { route, formerName, answer }: JourneyRequest): boolean {
     const { routes, shard } = this.#choice;
-    this.#seen.add(route);
     this.#formerNames.set(route, formerName);
     if (routes?.every((text) => !this.#names(text, route))) return false;
     if (shard === undefined) return true;
@@ -27,14 +26,14 @@ export class ChosenRoutes {
   /** Throws if a text of `--route` has named nothing. A shard knows the routes of the others only by their names. */
   check(tested: readonly string[]): void {
     const { routes = [], shard } = this.#choice;
-    const found = shard ? [...this.#seen] : tested;
+    const found = shard ? [...this.#formerNames.keys()] : tested;
     const text = routes.find((one) => !found.some((route) => this.#names(one, route)));
     if (text !== undefined)
       throw new TestFailure(
         "usage",
         noSuchRoute(
           text,
-          [...this.#seen].filter((route) => !namesRoute(text, route)),
+          [...this.#formerNames.keys()].filter((route) => !namesRoute(text, route)),
         ),
       );
   }

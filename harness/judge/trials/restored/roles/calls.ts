@@ -30,8 +30,8 @@ export function doubtAboutCall(group: RestoredGroup, difference: StateDifference
   if (NOTICE.test(route)) return "the call may only report to a log";
   // A verification may send the whole event back.
   const mayBeCheck = !hasAmount || group.restored.onceBy[group.name] === "event";
-  const isOfEachTry = writesOfRepeat(group).some((one) => one.change.place === change.place);
-  return mayBeCheck && isOfEachTry && firstCallsOf(group).includes(change.place)
+  const isOfRepeat = writesOfRepeat(group).some((one) => one.change.place === change.place);
+  return mayBeCheck && isOfRepeat && firstCallsOf(group).includes(change.place)
     ? "the call comes before the request reads its data, so it may be a verification"
     : undefined;
 }
