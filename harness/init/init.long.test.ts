@@ -53,5 +53,6 @@ test.each([
     await appendFile(output, "patienceMs: 5000\n");
     expect(await page()).not.toContain("✓");
   },
-  120_000,
+  // It starts five commands, and shares the cores with the tests of load.
+  300_000,
 );
