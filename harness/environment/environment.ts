@@ -184,8 +184,10 @@ async function startTarget(
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
   const beforeData = async (urls: readonly URL[] = []) =>
     options.beforeData?.({ ...given, names, urls, directory: shared.directory });
-  await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases }, beforeData);
+  const migrating = { ...shared, start, file, databases: servers.databases };
+  await options.preparation.apply(reaper, migrating, beforeData);
   await options.beforeReplicas?.();
+  const afterStart = await options.preparation.ofStart.apply(reaper, migrating);
   options.signal.throwIfAborted();
   options.onStep(`starting the replicas of ${file.name}`);
   const routed = await routedWorkers(besideNamesOf(file), servers, storeProxies.length > 0);
@@ -195,7 +197,10 @@ async function startTarget(
   const lineHook = findsLines && options.hasLineHook ? await LineHook.add(reaper, project, "senders") : undefined;
   const starting = { ...shared, start, signal: watch.signal, ...(lineHook && { withRetry: lineHook.orWithout }) };
   const beside = await startBeside(reaper, starting, routed, watch);
-  const replicas = await startReplicas(reaper, starting, options.onFirstReplica);
+  const replicas = await startReplicas(reaper, starting, async (replica) => {
+    await afterStart?.({ replica, workers: beside, hasCalled: Boolean(servers.dependencies?.log.calls.length) });
+    options.onFirstReplica?.();
+  });
   await stack?.startAfterReplicas();
   const workers = new Workers(storeProxies, [...beside, ...(stack?.workersAmong(services) ?? [])]);
   await beforeData(replicas.map(({ url }) => url));

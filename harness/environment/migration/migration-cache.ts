@@ -1,45 +1,149 @@
-/** Keeps the snapshots of a migration between runs, as one archive. The checksum of gzip shows any damage. */
-import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { chmod, readdir, rm, stat, utimes } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { tar } from "../databases/snapshots.ts";
-import { cache, placeInCache } from "../machine/cache.ts";
-import { ownEnvironment, type Reaper } from "../process/reaper.ts";
+/** Keeps the result of a migration for later runs, until its inputs change. */
+import { dirname } from "node:path";
+import { messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { migrationOf } from "../../model/target/target-start.ts";
+import type { Reaper } from "../process/reaper.ts";
+import { isWithin } from "../sandbox/paths.ts";
+import type { ProjectCopy } from "../sandbox/project-copy.ts";
+import { sayOnce } from "../sandbox/say-once.ts";
+import { cachedFileOf, isUnpacked, pack, readNote, writeNote } from "./archives.ts";
+import { type CopyEntries, entriesIn } from "./copy-entries.ts";
+import { digestOfInputs } from "./inputs.ts";
+import { pathsNamedBy, programsIn, stampOfTree, treeAround } from "./outside-code.ts";
+import {
+  type CopyUse,
+  hasProjectChanges,
+  logOf,
+  type MigrationOptions,
+  makeStateFolder,
+  partsOf,
+} from "./saved-state.ts";
+import { changedSince, digestOfUsed, type UsedInputs, usedInputsOf } from "./used-inputs.ts";
 
-/** For each target. Enough to switch between a few branches. */
-const ARCHIVES_MAX = 4;
+/** A shorter migration is not worth the search for its inputs. */
+const SLOW_MS = 2_000;
+/** They describe a terminal, a job of CI, or Idemproof, and differ between two equal runs. */
+const PASSING_VARIABLE =
+  /^(_|OLDPWD|PWD|SHLVL|COLUMNS|LINES|INIT_CWD|NO_COLOR|FORCE_COLOR|WINDOWID|TMUX.*|I?TERM.*|(npm|SSH|XDG|VSCODE|GITHUB|RUNNER|ACTIONS|CI|CIRCLE|BUILDKITE|IDEMPROOF)_.*)$/;
 
-export function archiveOf(target: string, madeFrom: readonly unknown[]): string {
-  const digest = createHash("sha256").update(JSON.stringify(madeFrom)).digest("hex").slice(0, 32);
-  return placeInCache(ownEnvironment(), join("migrations", target), `${digest}.tgz`);
-}
+export class MigrationCache {
+  readonly #reaper: Reaper;
+  readonly #options: MigrationOptions;
+  readonly #command: string;
+  /** Those that the target file names. Without them, the use of the copy shows the inputs. */
+  readonly #inputs: readonly string[] | undefined;
+  readonly #before: CopyEntries | undefined;
+  #archiveOfInputs: string | undefined;
 
-/** False: the archive is missing or damaged. The migration then runs, and replaces it. */
-export async function isUnpacked(reaper: Reaper, archive: string, folder: string, log: string): Promise<boolean> {
-  if (!existsSync(archive)) return false;
-  // Marks it as used. A read-only cache still works.
-  await utimes(archive, new Date(), new Date()).catch(() => undefined);
-  return tar(reaper, ["-xzf", archive], folder, log).then(
-    () => true,
-    () => false,
-  );
-}
+  /** Call it before the command runs. */
+  constructor(reaper: Reaper, options: MigrationOptions, command: string) {
+    this.#reaper = reaper;
+    this.#options = options;
+    this.#command = command;
+    this.#inputs = migrationOf(options.start)?.inputs;
+    this.#before = options.sandbox?.copy ? entriesIn(options.sandbox.copy.base) : undefined;
+  }
 
-export async function pack(reaper: Reaper, archive: string, folder: string, log: string): Promise<void> {
-  await cache(reaper, archive, async (directory) => {
-    const file = join(directory, "snapshots");
-    await tar(reaper, ["-czf", file, "."], folder, log);
-    // Seed data may hold secrets.
-    await chmod(file, 0o600);
-    return file;
-  });
-  await removeLeastUsed(dirname(archive));
-}
+  /** Call it once, after the command. Undefined: there is no copy. */
+  useOfCopy(): CopyUse | undefined {
+    const base = this.#options.sandbox?.copy?.base;
+    return base && this.#before ? { before: this.#before, after: entriesIn(base) } : undefined;
+  }
 
-async function removeLeastUsed(folder: string): Promise<void> {
-  const files = (await readdir(folder)).filter((name) => name.endsWith(".tgz")).map((name) => join(folder, name));
-  const used = await Promise.all(files.map(async (file) => ({ file, atMs: (await stat(file)).mtimeMs })));
-  const oldest = used.sort((one, other) => other.atMs - one.atMs).slice(ARCHIVES_MAX);
-  for (const { file } of oldest) await rm(file, { force: true });
+  /** Resolves to the folder with the saved state. Null: there is none for these inputs. */
+  async find(): Promise<string | null> {
+    if (!this.#isWanted) return null;
+    const archive = await this.#archiveBefore();
+    if (archive === undefined) return null;
+    const folder = await makeStateFolder(this.#reaper);
+    if (!(await isUnpacked(this.#reaper, archive, folder, logOf(this.#options)))) return null;
+    this.#options.onStep(`restoring the result of the migration from ${archive}`);
+    if (this.#inputs === undefined)
+      sayOnce(
+        `the migration is reused, because what it read is unchanged. To run it again, delete ${dirname(archive)}`,
+      );
+    return folder;
+  }
+
+  /** A result that cannot be kept only costs time, so that is a warning. */
+  async keep(folder: string, use: CopyUse | undefined, tookMs: number): Promise<void> {
+    const { sandbox, signal } = this.#options;
+    if (!this.#isWanted) return;
+    try {
+      let archive: string | undefined;
+      if (this.#inputs) archive = await this.#unchangedArchive(this.#inputs, folder);
+      else if (use && sandbox?.copy && tookMs >= SLOW_MS) archive = await this.#archiveAfter(use, sandbox.copy);
+      if (archive !== undefined) await pack(this.#reaper, archive, folder, logOf(this.#options));
+    } catch (error) {
+      signal.throwIfAborted();
+      warn(`the result of the migration is not cached: ${messageOf(error)}`);
+    }
+  }
+
+  get #isWanted(): boolean {
+    return this.#options.start.cache !== false && partsOf(this.#reaper, this.#options).length > 0;
+  }
+
+  async #archiveBefore(): Promise<string | undefined> {
+    if (this.#inputs) {
+      this.#archiveOfInputs = await this.#archiveFor(this.#inputs);
+      return this.#archiveOfInputs;
+    }
+    const copy = this.#options.sandbox?.copy;
+    const used = copy && ((await readNote(this.#noteOfInputs(copy))) as UsedInputs | undefined);
+    // An input has gone, or the note is damaged.
+    return used ? this.#archiveOfUsed(used, copy).catch(() => undefined) : undefined;
+  }
+
+  async #unchangedArchive(inputs: readonly string[], folder: string): Promise<string> {
+    // They may come from other sources than its inputs, as a build does.
+    if (hasProjectChanges(folder))
+      throw new Error("it changes files of the project. Remove `inputs`, or move that step to start.install");
+    const archive = await this.#archiveFor(inputs);
+    if (archive !== this.#archiveOfInputs) throw new Error("its inputs changed while it ran");
+    return archive;
+  }
+
+  async #archiveAfter(use: CopyUse, copy: ProjectCopy): Promise<string> {
+    const used = usedInputsOf(use, copy, pathsNamedBy(this.#command, this.#options.start));
+    const archive = await this.#archiveOfUsed(used, copy);
+    const changed = changedSince(used, copy.beganMs);
+    if (changed !== undefined) throw new Error(`its input ${changed} changed while it ran`);
+    await writeNote(this.#reaper, this.#noteOfInputs(copy), used);
+    return archive;
+  }
+
+  async #archiveFor(inputs: readonly string[]): Promise<string> {
+    const { file, directory } = this.#options;
+    return cachedFileOf(file.name, [...this.#settings, await digestOfInputs(directory, inputs)]);
+  }
+
+  async #archiveOfUsed(used: UsedInputs, copy: ProjectCopy): Promise<string> {
+    const { file, start } = this.#options;
+    const outside = pathsNamedBy(this.#command, start).filter((path) => !isWithin(path, copy.copied));
+    const code = [...new Set([...outside.map(treeAround), ...programsIn(this.#command)])].map(stampOfTree);
+    return cachedFileOf(file.name, [
+      this.#noteOfInputs(copy),
+      code,
+      await digestOfUsed(used, this.#before ?? new Map()),
+    ]);
+  }
+
+  /** A migration may read any variable, and may make rows or partitions for today. */
+  #noteOfInputs({ directory }: ProjectCopy): string {
+    const variables = Object.entries(process.env).filter(([name]) => !PASSING_VARIABLE.test(name));
+    const today = new Date().toISOString().slice(0, 10);
+    const { file, start } = this.#options;
+    return cachedFileOf(file.name, [...this.#settings, start.beside, directory, variables.sort(), today], "json");
+  }
+
+  get #settings(): readonly unknown[] {
+    const { file, start, sandbox } = this.#options;
+    const shellValues = [...this.#command.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => process.env[name]);
+    return [
+      [this.#command, shellValues, start.install, start.env, start.files, file.versions, Boolean(sandbox?.copy)],
+      partsOf(this.#reaper, this.#options).map(({ name, madeFrom }) => [name, madeFrom]),
+    ];
+  }
 }

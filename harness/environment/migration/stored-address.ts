@@ -22,6 +22,6 @@ export async function addressStoredIn(file: string, names: Names): Promise<strin
 function spellingsOf(name: string, value: string): readonly string[] {
   // The last part of these paths is random, and needs no escapes in any format.
   if (["scratch", "files", "copy"].includes(name)) return value.split("/").slice(-1);
-  const isPort = name.endsWith(".port") || name.startsWith("sharedPort.");
+  const isPort = /(^|\.)port$|^(sharedPort|port)\./.test(name);
   return isPort && value !== "" ? [`127.0.0.1:${value}`, `localhost:${value}`] : [];
 }

@@ -8,10 +8,10 @@ import { type Replica, type ReplicaOptions, startReplica } from "./replica.ts";
 export async function startReplicas(
   reaper: Reaper,
   options: ReplicaOptions,
-  onFirstReplica?: () => void,
+  onFirstReplica?: (first: Replica) => Promise<void>,
 ): Promise<readonly [Replica, ...Replica[]]> {
   const first = await startReplica(reaper, options, 0);
-  onFirstReplica?.();
+  await onFirstReplica?.(first);
   const { signal, orFail } = failingTogether(options.signal);
   const others = Array.from({ length: options.start.replicas - 1 }, (_, index) =>
     orFail(startReplica(reaper, { ...options, signal }, index + 1)),

@@ -35,7 +35,11 @@ export function serviceDirectory({ directory, file }: Target): string {
 
 /** A target that ships with Idemproof. The rest of the package is one of its dependencies. */
 export function isShipped(target: Target): boolean {
-  return isWithin(serviceDirectory(target), [OWN_TARGETS]);
+  return isShippedFolder(serviceDirectory(target));
+}
+
+export function isShippedFolder(folder: string): boolean {
+  return isWithin(folder, [OWN_TARGETS]);
 }
 
 export function extentOf(target: Target): Extent {

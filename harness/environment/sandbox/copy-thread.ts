@@ -1,5 +1,14 @@
 /** The thread that copies a project. Synchronous calls are the quickest, and would delay the scenarios of other environments. */
-import { constants, copyFileSync, mkdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  constants,
+  copyFileSync,
+  lutimesSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Extent } from "./copy-extent.ts";
@@ -17,6 +26,8 @@ export type CopyNews = { readonly step: string } | { readonly warning: string } 
 /** From this size on, a user notices the wait. */
 const LARGE = { files: 20_000, bytes: 500 * 2 ** 20 };
 const BETWEEN_STEPS_MS = 1_000;
+/** A later access time shows that a migration has used the entry. */
+const NEVER_READ = 0;
 
 const { extent, base } = workerData as CopyOrder;
 const tell = (news: CopyNews): void => parentPort?.postMessage(news);
@@ -57,14 +68,16 @@ function copyIfThere(entry: Entry): void {
 }
 
 function copy(entry: Entry, to: string): void {
-  if (entry.kind === "link") symlinkSync(entry.to, to);
-  else if (entry.kind === "folder") entry.path === "/" || mkdirSync(to);
+  if (entry.kind === "link") {
+    symlinkSync(entry.to, to);
+    lutimesSync(to, NEVER_READ, new Date());
+  } else if (entry.kind === "folder") entry.path === "/" || mkdirSync(to);
   else {
     const text = entry.kind === "script" ? readFileSync(entry.path, "utf8") : "";
     const moved = text.includes("\0") ? text : text.replace(PROJECT_PATH, (path) => `${base}${path}`);
     if (moved === text) copyFileSync(entry.path, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE);
     else writeFileSync(to, moved, { mode: entry.facts.mode });
     // Build tools compare the times of files.
-    utimesSync(to, entry.facts.atimeMs / 1_000, entry.facts.mtimeMs / 1_000);
+    utimesSync(to, NEVER_READ, entry.facts.mtimeMs / 1_000);
   }
 }

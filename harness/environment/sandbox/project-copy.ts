@@ -19,6 +19,8 @@ export interface ProjectCopy extends Copied, Extent {
   /** The copy of a path is this folder and then the path. */
   readonly base: string;
   readonly venv: string | undefined;
+  /** By `Date.now()`. */
+  readonly beganMs: number;
 }
 
 type Variables = Readonly<Record<string, string>>;
@@ -40,7 +42,8 @@ export async function copyProject(reaper: Reaper, target: Target, options: Optio
   const venv = await activeVenv(JSON.stringify(target.file.start), found.directory);
   const extent = { ...found, copied: [...found.copied, ...(venv === undefined ? [] : [venv])] };
   const base = withoutLinks(await reaper.makeDirectory(COPY_PREFIX));
-  return { ...extent, ...(await copyInThread({ extent, base }, options)), base, venv };
+  const beganMs = Date.now();
+  return { ...extent, ...(await copyInThread({ extent, base }, options)), base, venv, beganMs };
 }
 
 export function variablesInCopy(env: Variables, { base, copied, directory, root, venv }: ProjectCopy): Variables {

@@ -7,13 +7,16 @@ import type { Target } from "../../model/target/target.ts";
 import type { SharedStack } from "../compose/shared-stack.ts";
 import type { Stack } from "../compose/stack.ts";
 import type { EnvironmentOptions } from "../environment-options.ts";
-import { type MigrationOptions, SharedMigration } from "../migration/shared-migration.ts";
+import type { MigrationOptions } from "../migration/saved-state.ts";
+import { SharedMigration } from "../migration/shared-migration.ts";
+import { StartMigration } from "../migration/start-migration.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { withConfigFiles } from "./config-files.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
 
 /** The environments of one run share it. */
 export class Preparation {
+  readonly ofStart = new StartMigration();
   readonly #migration = new SharedMigration();
   #installed: Promise<void> | null = null;
   #stack: Promise<SharedStack> | null = null;

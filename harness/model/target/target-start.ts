@@ -21,7 +21,7 @@ const migrate = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "The files and folders that decide the result, such as migrations and a lock file. Later runs reuse the result while they are unchanged",
+      "The files and folders that decide the result, such as migrations and a lock file. Later runs reuse the result while they are unchanged. Default: what the command has read",
     ),
 });
 
@@ -42,6 +42,10 @@ export const start = z.strictObject({
     .union([command, migrate])
     .optional()
     .describe("A command that fills the stores and ${scratch}. It runs once, and each environment gets a clone"),
+  cache: z
+    .boolean()
+    .optional()
+    .describe("`false`: each run migrates again, and a service that migrates at its start does so in each environment"),
   prepare: command
     .optional()
     .describe("A command that runs in each environment, after `migrate` and before the replicas"),

@@ -1,0 +1,62 @@
+/** Keeps the snapshots of a migration between runs, as one archive. The checksum of gzip shows any damage. */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { chmod, readdir, readFile, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { tar } from "../databases/snapshots.ts";
+import { cache, placeInCache } from "../machine/cache.ts";
+import { ownEnvironment, type Reaper } from "../process/reaper.ts";
+
+/** For each target. Enough to switch between a few branches. */
+const ARCHIVES_MAX = 4;
+const NOTES_MAX = 16;
+
+/** The file in the cache of this target that stands for these values. */
+export function cachedFileOf(target: string, madeFrom: readonly unknown[], ending = "tgz"): string {
+  const digest = createHash("sha256").update(JSON.stringify(madeFrom)).digest("hex").slice(0, 32);
+  return placeInCache(ownEnvironment(), join("migrations", target), `${digest}.${ending}`);
+}
+
+/** False: the archive is missing or damaged. The migration then runs, and replaces it. */
+export async function isUnpacked(reaper: Reaper, archive: string, folder: string, log: string): Promise<boolean> {
+  if (!existsSync(archive)) return false;
+  // Marks it as used. A read-only cache still works.
+  await utimes(archive, new Date(), new Date()).catch(() => undefined);
+  return tar(reaper, ["-xzf", archive], folder, log).then(
+    () => true,
+    () => false,
+  );
+}
+
+export async function pack(reaper: Reaper, archive: string, folder: string, log: string): Promise<void> {
+  await cache(reaper, archive, async (directory) => {
+    const file = join(directory, "snapshots");
+    await tar(reaper, ["-czf", file, "."], folder, log);
+    // Seed data may hold secrets.
+    await chmod(file, 0o600);
+    return file;
+  });
+  await removeLeastUsed(dirname(archive), ".tgz", ARCHIVES_MAX);
+}
+
+/** Undefined: it is missing or damaged. */
+export async function readNote(file: string): Promise<unknown> {
+  return readFile(file, "utf8")
+    .then(JSON.parse)
+    .catch(() => undefined);
+}
+
+export async function writeNote(reaper: Reaper, file: string, note: unknown): Promise<void> {
+  await cache(reaper, file, async (directory) => {
+    await writeFile(join(directory, "note"), JSON.stringify(note));
+    return join(directory, "note");
+  });
+  await removeLeastUsed(dirname(file), ".json", NOTES_MAX);
+}
+
+async function removeLeastUsed(folder: string, ending: string, kept: number): Promise<void> {
+  const files = (await readdir(folder)).filter((name) => name.endsWith(ending)).map((name) => join(folder, name));
+  const used = await Promise.all(files.map(async (file) => ({ file, atMs: (await stat(file)).mtimeMs })));
+  const oldest = used.sort((one, other) => other.atMs - one.atMs).slice(kept);
+  for (const { file } of oldest) await rm(file, { force: true });
+}

@@ -1,0 +1,106 @@
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { redirectWarnings } from "../../core/warning.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { STORES } from "../../stores/list.ts";
+import { readTarget } from "../../target-file/target-file.ts";
+import { Environment } from "../environment.ts";
+import { Preparation } from "../start/preparation.ts";
+
+/** Its result says what it has read, and when. */
+const MIGRATE = `import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+const { DATA, FLAVOUR = "", SLOW_MS, EXTRA, STORES_PORT, PORT } = process.env;
+if (!existsSync(DATA)) {
+  const texts = [...readdirSync("migrations").map((name) => "migrations/" + name), ...(EXTRA ? [EXTRA] : [])].map((one) => readFileSync(one, "utf8"));
+  await new Promise((go) => setTimeout(go, SLOW_MS));
+  writeFileSync("generated", "made");
+  writeFileSync(DATA, JSON.stringify({ schema: texts.join("+") + FLAVOUR, at: Date.now(), url: STORES_PORT && "http://127.0.0.1:" + PORT }));
+}`;
+const SERVER = `import { createServer } from "node:http";
+import { readFileSync } from "node:fs";
+if (process.env.AT_START) await import("./migrate.mjs");
+createServer((_, response) => response.end(readFileSync("generated") + readFileSync(process.env.DATA))).listen(process.env.PORT, "127.0.0.1");`;
+
+let [folder, outside] = ["", ""];
+let warnings: string[] = [];
+
+beforeEach(async () => {
+  folder = await temporaryFiles({ "migrate.mjs": MIGRATE, "server.mjs": SERVER, "migrations/1": "one" });
+  outside = await temporaryFiles({ "extra/seed": "far" });
+  vi.stubEnv("XDG_CACHE_HOME", join(outside, "cache"));
+  warnings = [];
+  const redirect = redirectWarnings((text) => warnings.push(text));
+  return () => redirect[Symbol.dispose]();
+});
+afterEach(() => vi.unstubAllEnvs());
+
+/** Resolves to a function that starts environments in turn. It resolves to their schemas, with `!` after a new migration. */
+function starter(env: Record<string, string>, more: object) {
+  const seen = new Set<number>();
+  return async (environments = 1): Promise<string> => {
+    const start = { command: "exec node server.mjs", ready: "GET /", replicas: 1, sandbox: true, ...more };
+    const file = {
+      name: "cached",
+      start: { ...start, env: { PORT: "${port}", DATA: "${scratch}/data", ...env } },
+      operations: { order: { request: { path: "/orders", body: {} } } },
+    };
+    await writeFile(join(folder, "target.yaml"), JSON.stringify(file));
+    const target = await readTarget(join(folder, "target.yaml"));
+    const shared = { stores: STORES, preparation: new Preparation(), logs: join(outside, "logs"), secrets: [] };
+    const startNext = async (left: number): Promise<readonly string[]> => {
+      const { signal } = new AbortController();
+      await using one = await Environment.open(target, {
+        ...shared,
+        stage: "calm",
+        usesLinks: false,
+        signal,
+        onStep() {},
+      });
+      const { schema, at } = JSON.parse((await (await fetch(one.target.urls[0] ?? "")).text()).replace(/^made/, ""));
+      const found = seen.has(at) ? schema : `${schema}!`;
+      seen.add(at);
+      return [found, ...(left > 1 ? await startNext(left - 1) : [])];
+    };
+    return (await startNext(environments)).join(" ");
+  };
+}
+
+const write = (name: string, text: string) => writeFile(join(folder, name), text);
+
+test("a slow migration is reused until something changes that it has used", async () => {
+  const start = starter({ SLOW_MS: "2100", EXTRA: join(outside, "extra/seed") }, { migrate: "node migrate.mjs" });
+  expect([await start(2), await start()], warnings.join()).toEqual(["one+far! one+far", "one+far"]);
+
+  await write("server.mjs", `${await readFile(join(folder, "server.mjs"), "utf8")}\n// other code`);
+  await mkdir(join(folder, "reports"));
+  await write("smoke.routes.yaml", "");
+  expect(await start()).toBe("one+far");
+
+  await write("migrations/1", "uno");
+  expect(await start()).toBe("uno+far!");
+  await write("migrations/2", "two");
+  expect(await start()).toBe("uno+two+far!");
+  await rm(join(folder, "migrations/2"));
+  await writeFile(join(outside, "extra/seed"), "FAR");
+  expect(await start()).toBe("uno+FAR!");
+  vi.stubEnv("FLAVOUR", " strict");
+  expect([await start(), await start()]).toEqual(["uno+FAR strict!", "uno+FAR strict"]);
+});
+
+test("with `cache: false`, each run migrates", async () => {
+  const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs", cache: false });
+  expect([await start(), await start()]).toEqual(["one!", "one!"]);
+});
+
+test("a migration at the start is cloned and reused, but not for other code", async () => {
+  const start = starter({ SLOW_MS: "8500", AT_START: "1" }, { readyMs: 60_000 });
+  expect([await start(2), await start()], warnings.join()).toEqual(["one! one", "one"]);
+  await write("server.mjs", `${SERVER}\n// other code`);
+  expect(await start()).toBe("one!");
+});
+
+test("a start that stores its own port is not cloned", async () => {
+  const start = starter({ SLOW_MS: "9500", AT_START: "1", STORES_PORT: "1" }, { readyMs: 60_000 });
+  expect(await start(2)).toBe("one! one!");
+});

@@ -1,0 +1,93 @@
+/** What a migration has made, saved in one folder: the stores, `${scratch}`, and its changes to the copy of the project. */
+import { existsSync } from "node:fs";
+import { readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { settleAll } from "../../core/settle-all.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { StartedDatabase } from "../databases/databases.ts";
+import { folderSnapshots, type Snapshots, tar } from "../databases/snapshots.ts";
+import type { Reaper } from "../process/reaper.ts";
+import type { StepOptions } from "../start/start-step.ts";
+import type { CopyEntries } from "./copy-entries.ts";
+import { addressStoredIn } from "./stored-address.ts";
+
+export interface MigrationOptions extends StepOptions {
+  readonly file: Pick<TargetFile, "name" | "versions">;
+  readonly databases: readonly StartedDatabase[];
+}
+
+/** The copy of the project before and after a migration. */
+export interface CopyUse {
+  readonly before: CopyEntries;
+  readonly after: CopyEntries;
+}
+
+/** A store or the scratch folder. Its name is also that of its snapshot. */
+interface Part extends Snapshots {
+  readonly name: string;
+}
+
+/** An archive of the files that were written, and a list of those that were removed or replaced. */
+const [WRITTEN, OUTDATED] = ["project", "outdated.json"];
+
+export function partsOf(reaper: Reaper, options: MigrationOptions): readonly Part[] {
+  const stores = options.databases.flatMap(({ name, server }) =>
+    server.snapshots ? { name, ...server.snapshots } : [],
+  );
+  const data = options.names["scratch"];
+  if (data === undefined) return stores;
+  return [...stores, { name: "scratch", ...folderSnapshots(reaper, { data, log: logOf(options), madeFrom: [] }) }];
+}
+
+export function makeStateFolder(reaper: Reaper): Promise<string> {
+  return reaper.makeDirectory("idemproof-snapshots-");
+}
+
+/** Resolves to the folder. */
+export async function saveState(reaper: Reaper, options: MigrationOptions, use: CopyUse | undefined): Promise<string> {
+  const folder = await makeStateFolder(reaper);
+  await settleAll(partsOf(reaper, options).map(({ name, save }) => save(join(folder, name))));
+  const base = options.sandbox?.copy?.base;
+  if (use === undefined || base === undefined) return folder;
+  const [outdated, written] = [differing(use.before, use.after), differing(use.after, use.before)];
+  if (outdated.length + written.length > 0) await writeFile(join(folder, OUTDATED), JSON.stringify(outdated));
+  if (written.length === 0) return folder;
+  const list = join(folder, "list");
+  await writeFile(list, written.map((path) => `.${path}\0`).join(""));
+  await tar(reaper, ["-cf", join(folder, WRITTEN), "--no-recursion", "--null", "-T", list], base, logOf(options));
+  return folder;
+}
+
+export async function restoreState(reaper: Reaper, options: MigrationOptions, folder: string): Promise<void> {
+  const base = options.sandbox?.copy?.base;
+  if (base !== undefined && hasProjectChanges(folder)) {
+    const outdated: string[] = JSON.parse(await readFile(join(folder, OUTDATED), "utf8"));
+    for (const path of outdated) await rm(base + path, { recursive: true, force: true });
+    if (existsSync(join(folder, WRITTEN))) await tar(reaper, ["-xpf", join(folder, WRITTEN)], base, logOf(options));
+  }
+  await settleAll(partsOf(reaper, options).map((part) => part.restore(join(folder, part.name))));
+}
+
+export function hasProjectChanges(folder: string): boolean {
+  return existsSync(join(folder, OUTDATED));
+}
+
+/** The first address or path of this environment that the state holds. A clone of it would use this environment. */
+export async function ownAddressIn(reaper: Reaper, options: MigrationOptions, folder: string) {
+  const { names, sandbox } = options;
+  const own = { ...names, ...(sandbox?.copy && { copy: sandbox.copy.base }) };
+  const files = [...partsOf(reaper, options).map(({ name }) => name), WRITTEN];
+  for (const part of files.filter((name) => existsSync(join(folder, name)))) {
+    const name = await addressStoredIn(join(folder, part), own);
+    if (name !== null) return { name, part, isOfCopy: name === "copy" || part === WRITTEN };
+  }
+  return null;
+}
+
+export function logOf({ logs }: MigrationOptions): string {
+  return join(logs, "snapshots.log");
+}
+
+function differing(one: CopyEntries, other: CopyEntries): readonly string[] {
+  return [...one].flatMap(([path, { stamp }]) => (stamp === other.get(path)?.stamp ? [] : path));
+}

@@ -1,0 +1,69 @@
+/**
+ * Finds the inputs of a migration by what it has used. The access times in the copy of the project show which files it
+ * read, which folders it listed, and which links it followed.
+ */
+import { createHash } from "node:crypto";
+import { lstatSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import { isWithin, withoutLinks } from "../sandbox/paths.ts";
+import type { ProjectCopy } from "../sandbox/project-copy.ts";
+import type { CopyEntries } from "./copy-entries.ts";
+import { digestOfInputs } from "./inputs.ts";
+import { isByproduct, stampOfTree } from "./outside-code.ts";
+import type { CopyUse } from "./saved-state.ts";
+
+/** All paths are those of the originals. */
+export interface UsedInputs {
+  /** Their contents count. */
+  readonly files: readonly string[];
+  /** The names in them count, because a search for a file that is missing leaves no trace. */
+  readonly folders: readonly string[];
+  /** Packages and other code that the copy only links to. */
+  readonly trees: readonly string[];
+}
+
+/** They stand for the packages that other packages load. */
+const LOCK_FILE = /\/(\.?package-lock\.json|pnpm-lock\.yaml|[\w-]+\.lock|requirements[\w-]*\.txt|go\.sum|pom\.xml)$/;
+
+/** `named`: the paths that the commands name. */
+export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, named: readonly string[]): UsedInputs {
+  const ofKind = (kind: string) => [...before].flatMap(([path, entry]) => (entry.kind === kind ? path : []));
+  const isUsed = (path: string): boolean => after.get(path)?.isUsed ?? true;
+  const isInProject = (path: string): boolean => isWithin(path, copy.copied);
+  // The file system keeps no access times, or the commands bypass the copy.
+  const isBlind = !ofKind("file").some(isUsed) || named.some(isInProject);
+  const listed = new Set(ofKind("folder").filter((path) => isBlind || isUsed(path)));
+  // A build tool lists a folder, and reads only the files whose times have changed.
+  const mayBeUsed = (path: string): boolean =>
+    (listed.has(dirname(path)) || LOCK_FILE.test(path)) && !isByproduct(path);
+  const files = ofKind("file").filter((path) => (isUsed(path) && !path.includes("/.git/")) || mayBeUsed(path));
+  const ends = ofKind("link").flatMap((path) =>
+    (isBlind && isInProject(path)) || isUsed(path) ? withoutLinks(copy.base + path) : [],
+  );
+  return {
+    files,
+    folders: [...new Set([...listed, ...files.flatMap(parentsOf)])].filter(
+      (one) => isInProject(one) && !isByproduct(one),
+    ),
+    trees: [...new Set(ends)].filter((end) => !isWithin(end, [copy.base]) && !isByproduct(end)),
+  };
+}
+
+/** `entries`: those of a fresh copy. Throws if an input is missing. */
+export async function digestOfUsed({ files, folders, trees }: UsedInputs, entries: CopyEntries): Promise<string> {
+  const counted = new Set(folders);
+  const names = [...entries.keys()].filter((path) => counted.has(dirname(path)) && !isByproduct(path));
+  const found = [await digestOfInputs("/", files), names.sort(), trees.map((tree) => [tree, stampOfTree(tree)])];
+  return createHash("sha256").update(JSON.stringify(found)).digest("hex");
+}
+
+/** The name of an input that the user has changed since the copy was made. */
+export function changedSince({ files }: UsedInputs, sinceMs: number): string | undefined {
+  const path = files.find((one) => orElse(() => lstatSync(one).ctimeMs, Infinity) > sinceMs);
+  return path && basename(path);
+}
+
+function parentsOf(path: string): readonly string[] {
+  return path === "/" ? [] : [dirname(path), ...parentsOf(dirname(path))];
+}
