@@ -67,6 +67,14 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["that fails ends its journey", "that hangs ends its journey", "that sends nothing ends its journey"],
     ["keys in memory are tested with a restart", "also behind a rate limit", "that equal plays write differently"],
   ],
+  "harness/environment/migration/migration-cache.integration": [
+    "with `cache: false`",
+    "stores its own port is not cloned",
+  ],
+  "harness/runner/trials/journeys/large-services.integration": [
+    "an installer with a slow restart",
+    ["a short link cost no route", "that noise hides no race"],
+  ],
   "harness/runner/trials/journeys/own-causes.integration": [
     "each route of the club fails",
     "waits for a sweep is a",

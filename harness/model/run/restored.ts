@@ -49,6 +49,8 @@ export interface RestoredRoute {
   readonly source?: Source;
   /** Why it was not tested, or not to the end. */
   readonly notTested?: string;
+  /** Only the end of the run has kept it from its last trials. */
+  readonly isUnfinished?: true;
   /** What is not compared in any trial of the route. */
   readonly varying: Varying;
   /** By route: what else is not compared in a trial that has a request of that other route. */

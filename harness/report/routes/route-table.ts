@@ -101,6 +101,7 @@ function resultOf(
       ? { result: "fail", reason: failure.problem }
       : open(`${failure.problem}, which does not fail this run`);
   if (answer === "untested") return { result: "skip", reason: "not tested: the target file leaves it out" };
+  if (notTested !== undefined && group.restored.isUnfinished) return open(notTested);
   if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
   const doubts = countedTrials(group).flatMap(([, found]) => (levelOf(found) === "question" ? found.differences : []));
   const asked = new Set(

@@ -11,6 +11,9 @@ import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
 import { assessmentsOf, countedTrials, routeLineOf } from "./route-tallies.ts";
 
+/** It has the same words for each route, so a report has it once. */
+const UNFINISHED = "the run ended before its last trial. The line of each route says which trials it has had";
+
 /** Why the route cannot pass. */
 export function routeObstacles(group: RestoredGroup): readonly string[] {
   const { name, obstacles, restored } = group;
@@ -21,7 +24,9 @@ export function routeObstacles(group: RestoredGroup): readonly string[] {
   const unfinished = unfinishedWorkOf(group);
   return [
     ...obstacles,
-    ...(isOpen ? [`${name} was not tested: ${restored.notTested}. ${accept}`] : []),
+    ...(isOpen
+      ? [restored.isUnfinished ? UNFINISHED : `${name} was not tested: ${restored.notTested}. ${accept}`]
+      : []),
     ...(slow ? [ofRecovery] : []),
     ...(unfinished ? [`${unfinished}. Give the time that a sweep may need as work.comesBackMs`] : []),
   ];

@@ -13,6 +13,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { TrialTools } from "../related/trial.ts";
 import type { Checkpoint } from "./checkpoint.ts";
+import { isSlight } from "./noise.ts";
 import { type FixedRequest, Play, type PlaySetting } from "./play.ts";
 import { AGES_MS } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
@@ -21,6 +22,7 @@ import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } fro
 /** On a busy machine, the work of a control may come this much later than usual. */
 const LATE_MS = 500;
 const LOOK_EVERY_MS = 15;
+const COSTLY = { restarts: 2, ms: 8_000 };
 
 type Changes = readonly StateChange[];
 
@@ -60,9 +62,11 @@ export class CleanPlays implements PlaySetting {
   replicas = 1;
   quietMs = QUIET_MS;
   restoring: RestoreOptions = {};
+  isEntrance = false;
   /** Slower polls had no work in the recording, so only a patient play waits for them. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
+  readonly #cost = { restarts: 0, restartsMs: 0 };
   #hasTriedStart = false;
 
   constructor(tools: TrialTools, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
@@ -76,6 +80,16 @@ export class CleanPlays implements PlaySetting {
 
   get trials(): readonly RestoredTrial[] {
     return [...this.#played.values()].map(({ trial }) => trial);
+  }
+
+  get restartCount(): number {
+    return this.#cost.restarts;
+  }
+
+  /** It is an installer or a sign-in, and its plays have needed slow restarts again and again. */
+  get isCostly(): boolean {
+    const { restarts, restartsMs } = this.#cost;
+    return this.isEntrance && restarts >= COSTLY.restarts && restartsMs > COSTLY.ms;
   }
 
   /** What is not compared in any play of the main request. */
@@ -123,7 +137,17 @@ export class CleanPlays implements PlaySetting {
   async begin(plan: TrialPlan, options: RestoreOptions = {}): Promise<Play> {
     const checkpoint = this.checkpoints.get(plan.story);
     if (checkpoint === undefined) throw new Error(`${this.main.name} has no checkpoint ${plan.story}`);
-    return new Play(this, plan, await this.target.restore(checkpoint, { ...this.restoring, ...options }));
+    const restoring = { ...this.restoring, ...options };
+    // The memory of the service matters only to a request.
+    if (plan.steps.length === 0) restoring.restarts = false;
+    const from = performance.now();
+    const base = await this.target.restore(checkpoint, restoring);
+    if (restoring.restarts) {
+      this.#cost.restarts += 1;
+      this.#cost.restartsMs += performance.now() - from;
+    }
+    this.target.lastPlayed = this.main.name;
+    return new Play(this, plan, base);
   }
 
   /** A rate limit in memory has counted the earlier plays, so a play that meets one runs again after a restart. */
@@ -196,16 +220,26 @@ export class CleanPlays implements PlaySetting {
     };
     if (play.open.length > 0) return false;
     await until(isOver, 3 * (this.quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
-    // Another replica may only have a cold cache.
-    if (isEqual || replica > 0) return isEqual;
-    const { noise, isLastResort } = this.target;
+    if (isEqual) return true;
+    const { noise } = this.target;
     const differences = () => this.differences(play.end.changes, changes);
-    // The first two plays may have agreed by chance, or within one minute.
-    const mayVary = (one: StateDifference) => "laterBy" in one || noise.variesInAnyRoute(siteOfDifference(one));
+    // The first two plays may have agreed by chance, on one connection, or within one minute.
+    if (differences().every(isSlight)) this.learnNoise(play.end.changes, changes);
+    // Another replica may only have a cold cache.
+    if (replica > 0) return differences().length === 0;
+    const isLastResort = this.target.isLastResort && options.restarts === true;
+    const mayVary = (one: StateDifference) =>
+      isLastResort || "laterBy" in one || noise.variesInAnyRoute(siteOfDifference(one));
     this.learnVarying(play.end.changes, changes, { only: mayVary });
     noise.noteTimers(differences());
-    noise.leaveOut(differences(), changes, isLastResort && options.restarts === true);
+    noise.leaveOut(differences(), changes, isLastResort);
     return differences().length === 0;
+  }
+
+  /** For two plays of the main request alone. It masks the columns and the expiring keys on which they disagree. */
+  learnNoise(one: Changes, other: Changes): void {
+    this.learnVarying(one, other);
+    this.target.noise.leaveOutExpiring(this.main.route, this.differences(one, other), other);
   }
 
   /** Call it after a control. What changes from then on, at places that no request writes, is the work of timers. */

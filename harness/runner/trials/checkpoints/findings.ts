@@ -26,6 +26,11 @@ export class Findings {
     return this.#failures.length;
   }
 
+  /** The repeat came right after the request, on the checkpoint before it. */
+  get hasFailedPlainRepeat(): boolean {
+    return this.#failures.some(({ plan }) => plan.kind === "repeat" && plan.story === undefined);
+  }
+
   /** Most holds and faults did not reach the job, so it is not tested. */
   get hasMissedJob(): boolean {
     const { reached, missed } = this.#inJob;

@@ -5,6 +5,7 @@ import { differenceInWords, type StateChange, type StateDifference } from "../..
 import { describe, excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { CleanPlays } from "./clean-plays.ts";
+import { isSlight } from "./noise.ts";
 import type { Play } from "./play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
 
@@ -27,13 +28,14 @@ export interface Recording {
 export type FirstPlays =
   /** `isWhole`: it explains the last end of the recording. */
   | { readonly result: "equal"; readonly isWhole: boolean }
-  | { readonly result: "writes-nothing" | "differs"; readonly reason: string };
+  /** `isRefused`: not even its first play had a success. */
+  | { readonly result: "writes-nothing" | "differs"; readonly reason: string; readonly isRefused?: true };
 
 export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording): Promise<FirstPlays> {
   const { target, main } = plays;
   const whole = ends.at(-1) ?? [];
   const first = await playUntil(plays, [main.name], whole, lateMs);
-  if (first.play.open.length > 0) return refused(first.play, main.response);
+  if (first.play.open.length > 0) return { ...refused(first.play, main.response), isRefused: true };
   const { changes } = first.play.end;
   const isOwn =
     first.points.some(({ at, isDurable }) => isDurable && !at.isLate) ||
@@ -44,16 +46,22 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
     return { result: "writes-nothing", reason: "a clean play of it changes nothing" };
   const second = await playUntil(plays, [main.name], changes, lateMs, true);
   if (second.play.open.length > 0) return refused(second.play, main.response);
-  plays.learnVarying(changes, second.play.end.changes);
+  plays.learnNoise(second.play.end.changes, changes);
   if (first.play.end.beforeJobs && second.play.end.beforeJobs)
     plays.learnVarying(first.play.end.beforeJobs, second.play.end.beforeJobs);
   // Two plays within one second can agree on a text with a time in it.
   for (const end of ends.filter((one) => isAlike(plays, changes, one)))
     plays.learnVarying(changes, end, { only: isOfTime });
-  const isPart = ends.some((end) => end.length > 0 && [changes, first.atOnce].some((one) => plays.isEqual(one, end)));
+  // Only the plays are compared with each other, so the recording may differ slightly.
+  const explains = (one: Changes, end: Changes): boolean => {
+    const differences = plays.differences(one, end);
+    return differences.length === 0 || (differences.every(isSlight) && one.some(({ expires }) => !expires));
+  };
+  const isPart = ends.some((end) => end.length > 0 && [changes, first.atOnce].some((one) => explains(one, end)));
+  if (target.isLastResort && !isPart) plays.learnVarying(changes, whole);
   for (const other of [second.play.end.changes, ...(isPart ? [] : [whole])])
     target.noise.leaveOut(plays.differences(changes, other), changes, target.isLastResort);
-  const isWhole = plays.isEqual(changes, whole);
+  const isWhole = explains(changes, whole);
   if (!isWhole && !isPart) return differs(plays, "the recording", changes, whole);
   if (!plays.isEqual(second.play.end.changes, changes))
     return differs(plays, "another one", second.play.end.changes, changes);
@@ -70,7 +78,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
     first.play,
     second.points.filter((point) => usual.has(idOf(point))),
   );
-  plays.replicas = plays.tools.stage.running.urls.length;
+  plays.replicas = plays.restoring.restarts === "first" ? 1 : plays.tools.stage.running.urls.length;
   // Only the first replica may know the session.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
   return { result: "equal", isWhole };
@@ -124,10 +132,10 @@ function isOfTime(difference: StateDifference): boolean {
   );
 }
 
-function refused({ outcomes: [outcome] }: Play, recorded: Outcome): FirstPlays {
+function refused({ outcomes: [outcome] }: Play, recorded: Outcome) {
   const text = outcome?.kind === "responded" ? ` (${excerpt(outcome.body.text.replace(/\s+/g, " "))})` : "";
   return {
-    result: "differs",
+    result: "differs" as const,
     reason: `a clean play got ${outcome && describe(outcome)}${text}, and the recording got ${describe(recorded)}`,
   };
 }

@@ -4,6 +4,11 @@ import { isListed } from "../../../model/run/writes.ts";
 
 type Growing = Record<string, Varying[string]>;
 
+/** The play has done the same work. It has only another value in a new row, or has met a key that expires. */
+export function isSlight({ side, change }: StateDifference): boolean {
+  return change.expires === true || (side === "other" && change.kind === "insert");
+}
+
 export class Noise {
   /** No clean play of a request writes them, so a timer does. */
   readonly ofTimers = new Set<string>();
@@ -13,6 +18,7 @@ export class Noise {
   readonly varying: Growing = {};
   /** By route, or by two routes: the columns on which their clean plays disagree. */
   readonly #ofRoutes = new Map<string, Growing>();
+  readonly #expiring = new Map<string, Set<string>>();
   readonly #ofRequests = new Set<string>();
   readonly #ignored: readonly string[];
 
@@ -26,6 +32,19 @@ export class Noise {
     const own = this.#ofRoutes.get(id) ?? {};
     this.#ofRoutes.set(id, own);
     return own;
+  }
+
+  /** The places of expiring keys that the trials of this route do not compare. */
+  expiringIn(route: string): ReadonlySet<string> {
+    return this.#expiring.get(route) ?? new Set();
+  }
+
+  /** A request writes such a key only if an earlier one has expired. Another of its `changes` must remain. */
+  leaveOutExpiring(route: string, differences: readonly StateDifference[], changes: readonly StateChange[]): void {
+    const places = new Set(differences.flatMap(({ change }) => (change.expires ? change.place : [])));
+    if (places.size === 0 || !differences.every(isSlight) || !this.#hasRest(changes, places)) return;
+    for (const place of places) this.ofRoute(route)[place] = "write";
+    this.#expiring.set(route, new Set([...this.expiringIn(route), ...places]));
   }
 
   variesInAnyRoute(site: string): boolean {
@@ -56,11 +75,14 @@ export class Noise {
   /** Leaves out what the owner ignores. As a last resort it leaves out all differences, if one of the `changes` remains. */
   leaveOut(differences: readonly StateDifference[], changes: readonly StateChange[], isLastResort: boolean): void {
     const places = new Set(differences.map(({ change }) => change.place));
-    const hasRest = changes.some(({ place }) => !places.has(place) && this.varying[place] !== "write");
-    for (const place of hasRest ? places : []) {
+    for (const place of this.#hasRest(changes, places) ? places : []) {
       const isIgnored = isListed(this.#ignored, { table: place });
       if (isIgnored || isLastResort) this.varying[place] = "write";
       if (!isIgnored && isLastResort) this.unsteady.add(place);
     }
+  }
+
+  #hasRest(changes: readonly StateChange[], places: ReadonlySet<string>): boolean {
+    return changes.some(({ place }) => !places.has(place) && this.varying[place] !== "write");
   }
 }

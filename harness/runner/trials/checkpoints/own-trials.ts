@@ -61,7 +61,8 @@ export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<v
 export async function tryBursts(run: RestoredRun, { isQuick }: Extent): Promise<void> {
   if (run.hasFailed("interleaving")) return;
   const bursts = burstTrials(await handlerOf(run, run.name));
-  await tryAll(run, isQuick && run.plays.restoring.restarts ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
+  const { isCostly, restoring } = run.plays;
+  await tryAll(run, isQuick && (isCostly || restoring.restarts) ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
 }
 
 export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {

@@ -130,11 +130,14 @@ export class RestoredRun {
     target.isRestartUseless ||= !(await this.plays.control({ restarts: true }));
     if (target.isRestartUseless)
       throw new ControlLost("a clean play no longer equals the recording, also after a restart");
+    target.hasMemory = true;
   }
 
   /** With an expired token, the work would find nothing to try. So its last play, or a control, must show that the request works. */
   async controlled(work: () => Promise<void>): Promise<void> {
-    const { trialPlans } = this.plays.tools.stage.state;
+    const { tools, target, restoring } = this.plays;
+    const { trialPlans } = tools.stage.state;
+    if (target.hasMemory && target.lastPlayed !== this.name && !restoring.restarts) await this.control();
     this.#provenIn = trialPlans.size;
     await work();
     if (this.#provenIn < trialPlans.size) await this.control();

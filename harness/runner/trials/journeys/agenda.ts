@@ -8,6 +8,9 @@ export class Agenda {
   /** A phase may build on the ones before it, so only one environment works on a route at a time. */
   readonly busy = new Set<string>();
 
+  /** The round that the first environment has reached, from 0. */
+  round = 0;
+
   get doneCount(): number {
     return [...this.#done.values()].reduce((sum, { size }) => sum + size, 0);
   }

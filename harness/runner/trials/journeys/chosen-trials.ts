@@ -7,6 +7,7 @@ import { tryAll } from "../checkpoints/own-trials.ts";
 import type { RelatedStep } from "../related/group-run.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
+import { cureByRestarts } from "./restart-cure.ts";
 import { prepareSeries } from "./series.ts";
 import { siblingsOf } from "./siblings.ts";
 import { aimedAt, asOtherUsers, withOtherFields, withUsedKeys } from "./variants.ts";
@@ -22,7 +23,7 @@ export async function playRecipe(
   { group, trials }: NonNullable<RelatedStep["only"]>,
   { keep }: KeptStage,
 ): Promise<void> {
-  await journey.withRestarts(await journey.record(({ name }) => name === group));
+  await cureByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
   const { run } = route;

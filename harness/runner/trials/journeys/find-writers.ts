@@ -17,6 +17,8 @@ export interface Writer {
   readonly plays: CleanPlays;
   /** Why its clean play does not equal the recording. */
   readonly problem?: string;
+  /** No clean play of it had a success. */
+  readonly isRefused?: boolean;
 }
 
 /** In the order of the journey. Of the requests that take one way, the first stands for all. */
@@ -72,11 +74,10 @@ export async function playWriter(
   };
   const plays = new CleanPlays(tools, target, request, before);
   plays.restoring = restoring;
-  let first = await playFirst(plays, recording);
-  if (first.result === "differs") {
-    plays.restoring = { ...restoring, keepsTimes: true };
-    first = await playFirst(plays, recording);
-  }
-  const writer: Writer = { request, plays, ...(first.result !== "equal" && { problem: first.reason }) };
+  const shifted = await playFirst(plays, recording);
+  if (shifted.result === "differs") plays.restoring = { ...restoring, keepsTimes: true };
+  const first = shifted.result === "differs" ? await playFirst(plays, recording) : shifted;
+  const isRefused = [shifted, first].every((one) => one.result !== "equal" && one.isRefused);
+  const writer: Writer = { request, plays, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
   return { writer, first };
 }

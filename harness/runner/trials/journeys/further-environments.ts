@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { messageOf } from "../../../core/fail.ts";
+import { until } from "../../../environment/until.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../trace/trial-traces.ts";
@@ -11,13 +12,14 @@ import { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { TrialTools } from "../related/trial.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
-import { PHASES } from "./phases.ts";
+import { phasesUpTo, ROUNDS } from "./phases.ts";
 import { recordOf } from "./route-record.ts";
 
 /** With the first one. Each needs the memory of a whole service. */
 const ENVIRONMENTS_MAX = 3;
 /** A start and a recording take about as long as the trials of so many routes. */
 const ROUTES_FOR_EACH = 5;
+const LOOK_EVERY_MS = 20;
 
 export class FurtherEnvironments {
   readonly #first: JourneyRun;
@@ -80,6 +82,11 @@ export class FurtherEnvironments {
           : [],
       );
     this.#records.set(journey, records);
-    await new PhaseRunner(first, routes, this.#isQuick).run(PHASES.filter((one) => !one.needsFirstEnvironment));
+    const runner = new PhaseRunner(first, routes, this.#isQuick);
+    for (const round of ROUNDS.keys()) {
+      await until(() => first.agenda.round >= round || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
+      tools.stage.signal.throwIfAborted();
+      await runner.run(phasesUpTo(round).filter((one) => !one.needsFirstEnvironment));
+    }
   }
 }

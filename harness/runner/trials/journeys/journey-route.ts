@@ -1,4 +1,5 @@
 /** One writing request of a journey, as the trials with its other requests see it. */
+import { isSecretHeader } from "../../../model/target/secret-names.ts";
 import type { Extent } from "../checkpoints/own-trials.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
 import type { RestoredRun } from "../checkpoints/restored-run.ts";
@@ -9,6 +10,8 @@ export interface JourneyRoute {
   readonly run: RestoredRun;
   /** All requests of its recording, in order. */
   readonly all: readonly JourneyRequest[];
+  /** None of its first clean plays had a success, as with a link that has expired. */
+  readonly isRefused: boolean;
 }
 
 /** `routes`: all that are tested. */
@@ -22,4 +25,12 @@ export function laterThan({ request, all }: JourneyRoute): readonly JourneyReque
 export function join({ run }: JourneyRoute, request: FixedRequest): string {
   if (!run.plays.requests.has(request.name)) run.plays.requests.set(request.name, request);
   return request.name;
+}
+
+/** It opens the service to the rest of the test, as an installer or a sign-in does, and promises no "once". */
+export function isEntrance(request: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  const hasCredentials = (one: JourneyRequest): boolean => Object.keys(one.request.headers).some(isSecretHeader);
+  const writers = all.filter((one) => one.changes.length > 0 && one.request.method !== "GET");
+  const isFirst = request === writers[0] && writers.length > 1;
+  return !request.onceBy && (isFirst || (!hasCredentials(request) && writers.some(hasCredentials)));
 }

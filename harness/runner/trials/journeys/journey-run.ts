@@ -1,27 +1,26 @@
 /** One journey in one environment: its recording, its routes, and their trials. */
 
 import { counted } from "../../../core/counted.ts";
+import { grouped } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import { until } from "../../../environment/until.ts";
 import { type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
+import { CleanPlays } from "../checkpoints/clean-plays.ts";
 import { learnRepeat } from "../checkpoints/own-trials.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { RestoredRun } from "../checkpoints/restored-run.ts";
 import type { TrialTools } from "../related/trial.ts";
 import { Agenda } from "./agenda.ts";
-import { findWriters, playWriter, type Writer } from "./find-writers.ts";
+import { findWriters, type Writer } from "./find-writers.ts";
 import { type JourneyRequest, requestsOf } from "./journey-requests.ts";
-import { type JourneyRoute, laterThan } from "./journey-route.ts";
-import { PhaseRunner } from "./phase-runner.ts";
-import { PHASES } from "./phases.ts";
+import { isEntrance, type JourneyRoute, laterThan } from "./journey-route.ts";
+import { NOT_BEGUN } from "./phases.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "./record-test.ts";
 import { unreadBodies } from "./request-content.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "./route-facts.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 
-/** Limit for the recordings of one run. Each further one must have helped a route. */
-const RECORDINGS_MAX = 6;
 const HEALERS_MAX = 4;
 
 type Choice = (request: JourneyRequest) => boolean;
@@ -36,6 +35,8 @@ export class JourneyRun {
   readonly target: RestorableTarget;
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
+  /** The recorded routes that seem to write, until their clean plays have ended. A run that ends before still lists them. */
+  #waiting: readonly JourneyRoute[] = [];
   /** The routes of the first recording are known. */
   #isSurveyed = false;
   #start: Checkpoint | undefined;
@@ -56,44 +57,40 @@ export class JourneyRun {
     return this.#routesAmong(await this.#recordRequests(), isWanted);
   }
 
-  /** Learns what each repeat does, and runs no trial. */
-  async survey(): Promise<void> {
-    await this.withRestarts(await this.record(() => true));
-    compareWithSnapshot(this.routes.values(), this.file);
+  /** The first recording of a run with trials. `onRecorded` gets the number of routes that seem to write. */
+  async begin(isWanted: Choice, onRecorded: (routes: number) => void): Promise<void> {
+    const all = await this.#recordRequests();
+    const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
+    const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
+    onRecorded(distinct.length);
+    this.#waiting = await Promise.all(
+      distinct.map(async (request) => {
+        const plays = new CleanPlays(this.tools, this.target, request, request.before);
+        const route = await this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
+        route.run.facts.isUnfinished = true;
+        return route;
+      }),
+    );
+    await this.#routesAmong(all, isWanted);
+    this.#waiting = [];
   }
 
-  /** `onRecorded` gets the number of routes that seem to write. */
-  async run(isQuick: boolean, isWanted: Choice, onRecorded: (routes: number) => void): Promise<void> {
-    const all = await this.#recordRequests();
-    onRecorded(new Set(all.flatMap((one) => (one.changes.length > 0 && isWanted(one) ? one.shape : []))).size);
-    let routes = await this.#routesAmong(all, isWanted);
-    const runPhases = (some: readonly JourneyRoute[]): Promise<void> => {
-      compareWithSnapshot(this.routes.values(), this.file, this.tools.stage.target.updatesSnapshots);
-      this.#isSurveyed = true;
-      return new PhaseRunner(this, some, isQuick).run(PHASES);
-    };
-    const isReopened = ({ run }: JourneyRoute): boolean =>
-      !run.facts.notTested && this.agenda.doneOn(run.name).size < PHASES.length;
-    for (let recordings = 1; ; recordings += 1) {
-      const doneBefore = this.agenda.doneCount;
-      await runPhases(routes);
-      await runPhases(await this.withRestarts(routes));
-      const open = [...this.routes.values()]
-        .filter((one) => isOpen(one) || isReopened(one))
-        .map(({ request }) => request.name);
-      if (
-        open.length === 0 ||
-        recordings === RECORDINGS_MAX ||
-        (recordings > 1 && this.agenda.doneCount === doneBefore)
-      )
-        return;
-      // A token or a signature may have expired. Or late work has landed in the checkpoint of the next request.
-      if (this.#pauses === "short" && open.some((name) => this.agenda.doneOn(name).size === 0)) this.#pauses = "long";
-      this.target.isLastResort = true;
-      routes = await this.record(({ name }) => open.includes(name)).catch((error: unknown) =>
-        error instanceof TestFailure ? [] : Promise.reject(error),
-      );
-    }
+  /** For the history. */
+  get listed(): readonly JourneyRoute[] {
+    return [...this.routes.values(), ...this.#waiting.filter(({ run }) => !this.routes.has(run.name))];
+  }
+
+  /** Call it before the trials of new routes. */
+  compareRepeats(): void {
+    compareWithSnapshot(this.routes.values(), this.file, this.tools.stage.target.updatesSnapshots);
+    this.#isSurveyed = true;
+  }
+
+  /** The next recording waits longer for late work. False: that changes nothing. */
+  slowDown(): boolean {
+    if (this.#pauses !== "short") return false;
+    this.#pauses = "long";
+    return true;
   }
 
   /** For a further environment. Resolves to the routes that behave here as they do in the first one. */
@@ -119,21 +116,6 @@ export class JourneyRun {
     });
   }
 
-  /** The state of a route that never played clean may be in the memory of the service. One useless restart is enough. */
-  async withRestarts(routes: readonly JourneyRoute[]): Promise<readonly JourneyRoute[]> {
-    const cured: JourneyRoute[] = [];
-    for (const { request, all } of routes.filter((one) => isOpen(one) && one.run.facts.repeat === undefined)) {
-      this.tools.stage.trialWatch?.tell(`${request.name} does not play clean, so the service restarts`);
-      await this.target.restore(request.before, { restarts: true });
-      let { writer } = await playWriter(this.tools, this.target, request, {});
-      if (writer.problem !== undefined)
-        ({ writer } = await playWriter(this.tools, this.target, request, { restarts: true }));
-      if (writer.problem === undefined) cured.push(await this.#routeOf(writer, all));
-      else if (cured.length === 0) break;
-    }
-    return cured;
-  }
-
   async #recordRequests(): Promise<readonly JourneyRequest[]> {
     const { stage } = this.tools;
     stage.trialWatch?.tell(`recording ${this.name}`);
@@ -149,7 +131,7 @@ export class JourneyRun {
     const routes: JourneyRoute[] = [];
     const writers = await findWriters(this.tools, this.target, all, isWanted);
     this.#roles ??= await rolesIn(this.tools, this.target, all);
-    for (const writer of writers) routes.push(await this.#routeOf(writer, all));
+    for (const writer of writers) routes.push(await this.routeOf(writer, all));
     return routes;
   }
 
@@ -182,11 +164,17 @@ export class JourneyRun {
     }
   }
 
-  async #routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
-    const { request, plays, problem } = writer;
+  async #madeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
+    const { request, plays, isRefused = false } = writer;
     const facts = await factsOf(writer, all, this.name, this.#roles);
-    const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
-    const route = { request, run, all };
+    return { request, run: new RestoredRun(plays, facts, this.agenda.findingsOf(request.name)), all, isRefused };
+  }
+
+  async routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
+    const { request, plays, problem } = writer;
+    const route = await this.#madeOf(writer, all);
+    const { run } = route;
+    plays.isEntrance = isEntrance(request, all);
     run.later = laterThan(route)
       .filter((one) => one.isScheduled || one.onceBy === "event")
       .slice(0, HEALERS_MAX);
@@ -197,14 +185,14 @@ export class JourneyRun {
     if (earlier) this.agenda.doneOn(request.name).delete("bursts");
     this.routes.set(request.name, route);
     if (problem === undefined) await learnRepeat(run);
-    if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
+    if (
+      problem === undefined &&
+      plays.restoring.restarts !== "first" &&
+      plays.replicas < this.tools.stage.running.urls.length
+    )
       run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",
       );
     return route;
   }
-}
-
-function isOpen({ run: { facts } }: JourneyRoute): boolean {
-  return facts.notTested !== undefined && facts.answer !== "untested";
 }

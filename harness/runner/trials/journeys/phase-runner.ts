@@ -31,15 +31,21 @@ export class PhaseRunner {
   /** Resolves when each route has had these phases, or no longer plays clean here. */
   async run(phases: readonly ListedPhase[]): Promise<void> {
     const { busy } = this.#agenda;
+    let restarted: JourneyRoute | undefined;
     for (;;) {
       const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
       if (open.length === 0 && !this.#agenda.reopen()) return;
-      const next = open.find(({ route }) => !busy.has(route.run.name));
+      const free = open.filter(({ route }) => !busy.has(route.run.name));
+      // The memory of the service suits a route that has had a restart, until another route plays.
+      const next = free.find(({ route }) => route === restarted) ?? free[0];
       if (next === undefined) await sleep(LOOK_EVERY_MS);
       else {
         const { phase, route } = next;
-        busy.add(route.run.name);
-        await this.#take(phase, route).finally(() => busy.delete(route.run.name));
+        const { name, plays } = route.run;
+        const { restartCount } = plays;
+        busy.add(name);
+        await this.#take(phase, route).finally(() => busy.delete(name));
+        if (plays.restartCount > restartCount && !plays.restoring.restarts) restarted = route;
       }
     }
   }
@@ -50,6 +56,7 @@ export class PhaseRunner {
 
   async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
     const { run } = route;
+    if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     if (this.#gets(phase, route)) {
       run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
       await (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
@@ -59,7 +66,8 @@ export class PhaseRunner {
 
   /** After a plain repeat has failed, every other trial would show the same. */
   #gets({ isBasic }: ListedPhase, { run }: JourneyRoute): boolean {
-    return !run.hasFailed("repeat") && (isBasic || !this.#isQuick || !run.writesOnlyRecords);
+    if (run.findings.hasFailedPlainRepeat) return false;
+    return isBasic || !this.#isQuick || !(run.writesOnlyRecords || run.plays.isCostly);
   }
 
   async #playWithRestarts(phase: ListedPhase, route: JourneyRoute): Promise<void> {
@@ -105,4 +113,8 @@ async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: (
     run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
     run.facts.notTested = `during the ${title}, ${error.message}`;
   }
+}
+
+function fewTrials(route: string): string {
+  return `${route} needs a slow restart for its plays, and seems to be an installer or a sign-in. So --quick gave it no errors and kills, and few races`;
 }

@@ -1,4 +1,7 @@
-/** The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. */
+/**
+ * The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. They form rounds, and
+ * a route that does not play clean is cured before the next round begins.
+ */
 import {
   tryBursts,
   tryDuplicates,
@@ -17,7 +20,7 @@ import { tryPairs } from "./pair-trials.ts";
 export interface ListedPhase {
   readonly title: string;
   readonly play: Phase;
-  /** A quick run gives no other phase to a request whose writes could only give notes. */
+  /** A quick run gives no other phase to a request whose writes could only give notes, or whose restarts take long. */
   readonly isBasic?: true;
   /** Only the first environment has Toxiproxy, and the self-check plants its defects in the trials of that one. */
   readonly needsFirstEnvironment?: true;
@@ -25,7 +28,12 @@ export interface ListedPhase {
   readonly restarts?: true;
 }
 
-export const PHASES: readonly ListedPhase[] = [
+interface Round {
+  readonly title: string;
+  readonly phases: readonly ListedPhase[];
+}
+
+const REPEATS_AND_RACES: readonly ListedPhase[] = [
   {
     title: "repeats",
     play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
@@ -34,8 +42,6 @@ export const PHASES: readonly ListedPhase[] = [
   },
   { title: "held duplicates", play: ({ run }, extent) => tryDuplicates(run, extent) },
   { title: "bursts", play: ({ run }, extent) => tryBursts(run, extent), isBasic: true, needsFirstEnvironment: true },
-  { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },
-  { title: "lost responses", play: ({ run }) => tryLostResponse(run), needsFirstEnvironment: true },
   { title: "late repeats", play: tryLateRepeats, isBasic: true },
   { title: "other uses of the key", play: tryOtherUses, isBasic: true },
   { title: "the last allowed request", play: tryLastAllowed },
@@ -43,5 +49,38 @@ export const PHASES: readonly ListedPhase[] = [
   { title: "races after a first request", play: tryLaterRace },
   { title: "races on two objects", play: tryOtherObjects },
   { title: "expired leases", play: tryExpiredLeases },
-  { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true },
 ];
+
+const ERRORS: readonly ListedPhase[] = [
+  { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },
+  { title: "lost responses", play: ({ run }) => tryLostResponse(run), needsFirstEnvironment: true },
+];
+
+const KILLS: ListedPhase = { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true };
+
+export const ROUNDS: readonly Round[] = [
+  { title: "repeats and races", phases: REPEATS_AND_RACES },
+  { title: "errors", phases: ERRORS },
+  { title: "kills", phases: [KILLS] },
+];
+
+/** With the earlier rounds, because a route may need them again. `round`: from 0. */
+export function phasesUpTo(round: number): readonly ListedPhase[] {
+  return ROUNDS.slice(0, round + 1).flatMap(({ phases }) => phases);
+}
+
+export const NOT_BEGUN = "the run ended before its first trial";
+
+/** What a route has had, and what it lacks. Undefined: it has had all. */
+export function gapInWords(done: ReadonlySet<string>): string | undefined {
+  const isDone = ({ title }: ListedPhase): boolean => done.has(title);
+  if (ROUNDS.every(({ phases }) => phases.every(isDone))) return undefined;
+  if (done.size === 0) return NOT_BEGUN;
+  const had = ROUNDS.flatMap(({ title, phases }) =>
+    phases.every(isDone) ? `all ${title}` : phases.filter(isDone).map((one) => one.title),
+  );
+  const lacks = ROUNDS.flatMap(({ title, phases }) =>
+    phases.every(isDone) ? [] : phases.some(isDone) ? `the other ${title}` : title,
+  );
+  return `no failure in ${had.join(", ")}. Not tested: ${lacks.join(", ")}`;
+}

@@ -7,9 +7,8 @@ import { tablesIn } from "../checkpoints/checkpoint.ts";
 import { trialsApart } from "../checkpoints/restored-run.ts";
 import type { JourneyRoute } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
-import { PHASES } from "./phases.ts";
+import { gapInWords } from "./phases.ts";
 
-const UNFINISHED = "the run ended before its last trial";
 const MISSED_JOB =
   "most trials did not reach its job. Let the worker poll at least once a second in tests, without a backoff";
 
@@ -17,8 +16,8 @@ const MISSED_JOB =
 export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhole = true): RestoredGroup {
   const { secrets, running, target } = journey.tools.stage;
   const group = run.record();
-  const isUnfinished = isWhole && journey.agenda.doneOn(run.name).size < PHASES.length;
-  const gap = isUnfinished ? UNFINISHED : run.findings.hasMissedJob ? MISSED_JOB : undefined;
+  const lack = isWhole && !group.restored.notTested ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
+  const gap = lack ?? (run.findings.hasMissedJob ? MISSED_JOB : undefined);
   const notTested = group.restored.notTested ?? gap;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
@@ -31,6 +30,9 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
       `equal plays write some places differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
     );
   const timed = ofTimers.length > 0 ? [`not compared, because a timer writes them: ${ofTimers.join(", ")}`] : [];
+  const expiring = [...journey.target.noise.expiringIn(run.facts.route)];
+  if (expiring.length > 0)
+    timed.push(`not compared, because only some equal plays write these keys, which expire: ${expiring.join(", ")}`);
   const [first] = journey.routes.keys();
   const sent = all.map(({ request }) => `${request.method} ${request.path}`);
   const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
@@ -39,6 +41,7 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
     restored: {
       ...group.restored,
       ...(unreached && { unreached }),
+      ...(lack !== undefined && { isUnfinished: true }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),

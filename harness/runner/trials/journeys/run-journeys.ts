@@ -13,7 +13,10 @@ import { withQuestionedLines } from "./journey-lines.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { TestFailure } from "./record-test.ts";
+import { cureByRestarts } from "./restart-cure.ts";
+import { Rounds } from "./rounds.ts";
 import { joinedRecords, recordOf } from "./route-record.ts";
+import { compareWithSnapshot } from "./saved-repeats.ts";
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
   const { only, chosen } = step;
@@ -37,9 +40,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     const further = new FurtherEnvironments(journey, isQuick);
     const records = () =>
-      [...journey.routes.values()].map((route) =>
-        withQuestionedLines(traces.addedTo(recordOf(journey, route, !only)), route.run),
-      );
+      journey.listed.map((route) => withQuestionedLines(traces.addedTo(recordOf(journey, route, !only)), route.run));
     let isSaved = false;
     const save = (own: readonly RestoredGroup[]): void => {
       if (isSaved) return;
@@ -55,12 +56,13 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     using _ = addAbortListener(stage.signal, () => save(records()));
     let isDone = false;
     try {
-      if (chosen?.isSurvey) await journey.survey();
+      if (chosen?.isSurvey) await survey(journey);
       else if (only) await playRecipe(journey, only, stage);
       else {
         // The snapshot tells the number of routes before the recording does.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
-        await journey.run(isQuick, isWanted, (routes) => further.growFor(routes));
+        await journey.begin(isWanted, (routes) => further.growFor(routes));
+        await new Rounds(journey, isQuick).playAll();
       }
       isDone = !chosen?.isSurvey;
     } finally {
@@ -79,6 +81,12 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
       await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
   // An inconclusive scenario may run again in this environment.
   await target.restore(start);
+}
+
+/** Learns what each repeat does, and runs no trial. */
+async function survey(journey: JourneyRun): Promise<void> {
+  await cureByRestarts(journey, await journey.record(() => true));
+  compareWithSnapshot(journey.routes.values(), journey.file);
 }
 
 function noWriter(journey: string, { unrestored }: RestorableTarget): TestFailure {

@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { gapInWords, phasesUpTo, ROUNDS } from "./phases.ts";
+
+const titlesUpTo = (round: number) => phasesUpTo(round).map(({ title }) => title);
+
+test("a route that the run did not finish says what no failure in, and what it lacks", () => {
+  expect(gapInWords(new Set())).toBe("the run ended before its first trial");
+  expect(gapInWords(new Set(titlesUpTo(0)))).toBe("no failure in all repeats and races. Not tested: errors, kills");
+  expect(gapInWords(new Set(["repeats", "bursts"]))).toBe(
+    "no failure in repeats, bursts. Not tested: the other repeats and races, errors, kills",
+  );
+  expect(gapInWords(new Set(titlesUpTo(ROUNDS.length - 1)))).toBeUndefined();
+});
