@@ -137,6 +137,8 @@ export interface TrialReview {
   readonly places: readonly string[];
   /** Something is there too often, so waiting is unlikely to cure it. */
   readonly hasSurplus: boolean;
+  /** A new row has a wrong value, which may only depend on the process that wrote it. */
+  readonly hasOtherValue: boolean;
   /** Only calls are there too often. No wait can take them back. */
   readonly isFinal: boolean;
   /** Only records of keys are in question, so one more repeat would decide. */

@@ -91,10 +91,12 @@ function differencesAmong(found: Changes, due: Changes, varying: Varying): reado
 }
 
 function otherCells(change: StateChange, other: StateChange, varying: Varying): readonly StateDifference[] {
-  const before = { ...change.was, ...other.was };
-  const [ofFound, ofDue] = [change, other].map(({ cells }) => ({ ...before, ...cells }));
-  return Object.keys({ ...ofFound, ...ofDue }).flatMap((column) => {
-    const [found, due] = [ofFound?.[column] ?? null, ofDue?.[column] ?? null];
+  const ofFound = change.was || other.was ? { ...change.was, ...other.was, ...change.cells } : change.cells;
+  const ofDue = change.was || other.was ? { ...change.was, ...other.was, ...other.cells } : other.cells;
+  const columns = [...Object.keys(ofFound), ...Object.keys(ofDue).filter((column) => !Object.hasOwn(ofFound, column))];
+  return columns.flatMap((column) => {
+    const [found, due] = [ofFound[column] ?? null, ofDue[column] ?? null];
+    if (found === due && !change.times?.[column] && !other.times?.[column]) return [];
     const varies = varying[`${change.place}.${column}`];
     const isEqual = found === due || varies === "write" || (varies === "value" && found !== null && due !== null);
     if (!isEqual) return { change, side: "other", column, found, due };

@@ -1,5 +1,6 @@
 /** The clean sequences that explain what the clients of a trial were told. One of them must explain its whole state. */
 
+import { onceFor } from "../../../core/once-for.ts";
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import type { Reading } from "../../../model/run/restored.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
@@ -68,10 +69,10 @@ export function writesOfRequest(group: RestoredGroup): readonly StateDifference[
 }
 
 /** What a second clean request adds to the first. Empty if the two were not played. */
-export function writesOfRepeat(group: RestoredGroup): readonly StateDifference[] {
+export const writesOfRepeat = onceFor((group: RestoredGroup): readonly StateDifference[] => {
   const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
   return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.restored.varying) : [];
-}
+});
 
 /** A repeat writes there, although it leaves out other writes of the first request. */
 export function isOfEachTry(group: RestoredGroup, place: string): boolean {

@@ -25,7 +25,7 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
   const sequences = sequencesFor(group, trial);
   const found = assess(group, trial);
   if (found === undefined) {
-    const traits = { hasSurplus: true, isFinal: false, needsRepeat: false };
+    const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
     return { level: "failure", sites: [], places: [], ...traits, sequences, nearest: [] };
   }
   const level = levelOf(found);
@@ -39,6 +39,7 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
     sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
     places: [...new Set(worst.map(({ change }) => change.place))],
     hasSurplus: worst.some(isSurplus),
+    hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
     isFinal:
       level === "failure" &&
       !found.response &&

@@ -68,8 +68,10 @@ export function isFailedTry({ group, trial, clean, difference: { change, side } 
 export function isReversed(found: Found, isRecord: (one: StateDifference) => boolean): boolean {
   const { group, trial, clean, differences } = found;
   if (trial.end.responses.every(({ reading }) => reading === "success")) return false;
+  if (found.difference.side !== "extra" || differences.some((one) => one.side !== "extra" && !isRecord(one)))
+    return false;
   const effects = differences.filter((one) => !isRecord(one));
-  if (!effects.includes(found.difference) || effects.some(({ side }) => side !== "extra")) return false;
+  if (!effects.includes(found.difference)) return false;
   const rows = effects.map(({ change }) => change);
   // The two sides of a double entry add up to zero as well, but those of a clean request do so too.
   return rows.some((row) =>

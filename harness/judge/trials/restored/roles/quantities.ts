@@ -2,6 +2,7 @@
  * Which numbers are quantities. The schema and the way in which a value moves decide. Only a small number, a known id,
  * or a status of HTTP stays unclear, as the 1 in `user_id` and in `seats` does.
  */
+import { onceFor } from "../../../../core/once-for.ts";
 import type { RestoredGroup } from "../../../../model/run/related.ts";
 import { isNumeric, type StateChange, type StateDifference } from "../../../../model/run/state-changes.ts";
 import { QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../../model/run/tolerances.ts";
@@ -96,18 +97,25 @@ function numbersIn(group: RestoredGroup, difference: StateDifference) {
   if (change.kind === "delete") return numbersOfTable(group, change.place);
   if (difference.side !== "other") return numbersOfRow(group, change);
   // Either side may have the number, and the other cells of a changed row are not at stake.
-  const cells = change.kind === "update" ? {} : change.cells;
-  return [difference.found, difference.due].flatMap((value) =>
-    numbersOfRow(group, { ...change, cells: { ...cells, [column]: value } }),
-  );
+  const others = change.kind === "update" ? [] : numbersOfRow(group, change).filter((one) => one.column !== column);
+  return [...others, ...[difference.found, difference.due].flatMap((value) => numberOf(group, change, column, value))];
 }
 
+/** A row with a document has hundreds of cells, and each of its differences asks for them. */
+const numbersOfRows = onceFor((group: RestoredGroup) =>
+  onceFor((change: StateChange) =>
+    Object.entries(change.cells).flatMap(([column, value]) => numberOf(group, change, column, value)),
+  ),
+);
+
 function numbersOfRow(group: RestoredGroup, change: StateChange) {
-  return Object.entries(change.cells).flatMap(([column, value]) => {
-    const sense = senseOfCell(group, change, column, value);
-    const { fields = [] } = group.restored.evidence?.numbers[`${change.place}.${column}`] ?? {};
-    return sense === "none" ? [] : { sense, column, isRequested: fields.some(isNamedAsQuantity) };
-  });
+  return numbersOfRows(group)(change);
+}
+
+function numberOf(group: RestoredGroup, change: StateChange, column: string, value: string | null) {
+  const sense = senseOfCell(group, change, column, value);
+  const { fields = [] } = group.restored.evidence?.numbers[`${change.place}.${column}`] ?? {};
+  return sense === "none" ? [] : [{ sense, column, isRequested: fields.some(isNamedAsQuantity) }];
 }
 
 /** A deleted row has no cells in the history, so the new rows of its table stand for it. */
@@ -119,11 +127,16 @@ function numbersOfTable(group: RestoredGroup, place: string) {
 
 /** A stored request or response repeats numbers that the request also writes to a column. */
 function isCopy(group: RestoredGroup, value: string): boolean {
-  const size = Math.abs(Number(value));
-  return writesOnce(group).some(({ cells, was = {} }) =>
-    Object.entries(cells).some(([column, other]) => {
-      const sizes = [Number(other), Number(other) - Number(was[column]), Number(was[column])].map(Math.abs);
-      return !column.includes("/") && isNumeric(other) && sizes.includes(size);
-    }),
-  );
+  return sizesIn(writesOnce(group)).has(Math.abs(Number(value)));
 }
+
+const sizesIn = onceFor((changes: readonly StateChange[]): ReadonlySet<number> => {
+  const sizes = changes.flatMap(({ cells, was = {} }) =>
+    Object.entries(cells).flatMap(([column, value]) =>
+      column.includes("/") || !isNumeric(value)
+        ? []
+        : [Number(value), Number(value) - Number(was[column]), Number(was[column])],
+    ),
+  );
+  return new Set(sizes.map(Math.abs));
+});
