@@ -141,8 +141,10 @@ export class MigrationCache {
   get #settings(): readonly unknown[] {
     const { file, start, sandbox } = this.#options;
     const shellValues = [...this.#command.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => process.env[name]);
+    // What an installation makes is among the files that were used.
+    const install = this.#inputs && start.install;
     return [
-      [this.#command, shellValues, start.install, start.env, start.files, file.versions, Boolean(sandbox?.copy)],
+      [this.#command, shellValues, install, start.env, start.files, file.versions, Boolean(sandbox?.copy)],
       partsOf(this.#reaper, this.#options).map(({ name, madeFrom }) => [name, madeFrom]),
     ];
   }

@@ -35,7 +35,9 @@ export function withSnapshotNames(given: Given): Given {
 /** `text`: the target file. Resolves to notes. */
 export async function initSnapshots(text: string, given: Given, options: InitOptions): Promise<readonly string[]> {
   const signal = interruption();
-  const file = asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"]));
+  const started = mapIn(asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"])), []);
+  // Clean plays go to the first replica, and a second one would double each start.
+  const file = { ...started, start: { ...mapIn(started, ["start"]), replicas: 1 } };
   const scenarios = (await loadScenarios(["journey"])).map((one) => withRouteChoice(one, { isSurvey: true }));
   try {
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");

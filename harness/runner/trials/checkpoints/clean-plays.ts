@@ -66,6 +66,7 @@ export class CleanPlays implements PlaySetting {
   /** Slower polls had no work in the recording, so only a patient play waits for them. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
+  readonly #onOtherReplica = new Set<CleanPlay>();
   readonly #cost = { restarts: 0, restartsMs: 0 };
   #hasTriedStart = false;
 
@@ -234,6 +235,20 @@ export class CleanPlays implements PlaySetting {
     noise.noteTimers(differences());
     noise.leaveOut(differences(), changes, isLastResort);
     return differences().length === 0;
+  }
+
+  /** Learns the values in new rows that depend on the process, such as its port. That play explains no trial. */
+  async learnFromOtherReplica(members: readonly string[], start: Start): Promise<void> {
+    const clean = await this.of(members, start);
+    if (this.replicas === 1 || members.length === 0 || this.#onOtherReplica.has(clean)) return;
+    this.#onOtherReplica.add(clean);
+    const play = await this.send(clean.play.trial.plan, async (one) => {
+      for (const member of members) await one.send([member], 1).then(() => this.target.settle(this.quietMs));
+    });
+    await this.lookBeforeJobs(play);
+    await this.target.settle(this.quietMs, this.#jobPeriodMs);
+    if (play.open.length === clean.play.open.length)
+      this.learnVarying(await play.look(), clean.trial.end.changes, { members, only: isSlight });
   }
 
   /** For two plays of the main request alone. It masks the columns and the expiring keys on which they disagree. */

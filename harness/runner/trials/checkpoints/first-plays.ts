@@ -141,6 +141,9 @@ function refused({ outcomes: [outcome] }: Play, recorded: Outcome) {
 }
 
 function differs(plays: CleanPlays, what: string, found: Changes, due: Changes): FirstPlays {
-  const words = plays.differences(found, due).slice(0, NAMED_MAX).map(differenceInWords);
+  const worstFirst = plays
+    .differences(found, due)
+    .toSorted((one, other) => Number(isSlight(one)) - Number(isSlight(other)));
+  const words = worstFirst.slice(0, NAMED_MAX).map(differenceInWords);
   return { result: "differs", reason: `a clean play differs from ${what}: ${words.join(", and ")}` };
 }

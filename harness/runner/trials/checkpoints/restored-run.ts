@@ -299,6 +299,7 @@ export class RestoredRun {
       const [one, twin] = [await plays.of(nearest, plan), await plays.of(nearest, plan, { skipsIds: true })];
       plays.learnVarying(one.trial.end.changes, twin.trial.end.changes, { members: nearest });
     }
+    if (this.#review(play).hasOtherValue) await plays.learnFromOtherReplica(nearest, plan);
     const hasJobs = plays.target.polls.size > 0;
     for (const sequence of sequences)
       if (hasJobs && sequence.length > 0 && isOpen()) await plays.of(sequence, plan, { isPatient: true });

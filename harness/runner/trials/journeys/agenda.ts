@@ -10,6 +10,8 @@ export class Agenda {
 
   /** The round that the first environment has reached, from 0. */
   round = 0;
+  /** The routes that neither a restart nor a new recording has cured. */
+  readonly incurable = new Set<string>();
 
   get doneCount(): number {
     return [...this.#done.values()].reduce((sum, { size }) => sum + size, 0);

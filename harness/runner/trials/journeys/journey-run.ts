@@ -64,11 +64,9 @@ export class JourneyRun {
     const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
     onRecorded(distinct.length);
     this.#waiting = await Promise.all(
-      distinct.map(async (request) => {
+      distinct.map((request) => {
         const plays = new CleanPlays(this.tools, this.target, request, request.before);
-        const route = await this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
-        route.run.facts.isUnfinished = true;
-        return route;
+        return this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
       }),
     );
     await this.#routesAmong(all, isWanted);

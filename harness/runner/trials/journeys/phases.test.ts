@@ -5,9 +5,11 @@ const titlesUpTo = (round: number) => phasesUpTo(round).map(({ title }) => title
 
 test("a route that the run did not finish says what no failure in, and what it lacks", () => {
   expect(gapInWords(new Set())).toBe("the run ended before its first trial");
-  expect(gapInWords(new Set(titlesUpTo(0)))).toBe("no failure in all repeats and races. Not tested: errors, kills");
+  expect(gapInWords(new Set(titlesUpTo(1)))).toBe(
+    "no failure in all repeats and duplicates, all races between requests. Not tested: errors, kills",
+  );
   expect(gapInWords(new Set(["repeats", "bursts"]))).toBe(
-    "no failure in repeats, bursts. Not tested: the other repeats and races, errors, kills",
+    "no failure in repeats, bursts. Not tested: the other repeats and duplicates, races between requests, errors, kills",
   );
   expect(gapInWords(new Set(titlesUpTo(ROUNDS.length - 1)))).toBeUndefined();
 });

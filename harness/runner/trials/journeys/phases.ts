@@ -33,7 +33,7 @@ interface Round {
   readonly phases: readonly ListedPhase[];
 }
 
-const REPEATS_AND_RACES: readonly ListedPhase[] = [
+const DUPLICATES: readonly ListedPhase[] = [
   {
     title: "repeats",
     play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
@@ -44,6 +44,9 @@ const REPEATS_AND_RACES: readonly ListedPhase[] = [
   { title: "bursts", play: ({ run }, extent) => tryBursts(run, extent), isBasic: true, needsFirstEnvironment: true },
   { title: "late repeats", play: tryLateRepeats, isBasic: true },
   { title: "other uses of the key", play: tryOtherUses, isBasic: true },
+];
+
+const RACES: readonly ListedPhase[] = [
   { title: "the last allowed request", play: tryLastAllowed },
   { title: "races with other requests", play: tryPairs },
   { title: "races after a first request", play: tryLaterRace },
@@ -59,7 +62,8 @@ const ERRORS: readonly ListedPhase[] = [
 const KILLS: ListedPhase = { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true };
 
 export const ROUNDS: readonly Round[] = [
-  { title: "repeats and races", phases: REPEATS_AND_RACES },
+  { title: "repeats and duplicates", phases: DUPLICATES },
+  { title: "races between requests", phases: RACES },
   { title: "errors", phases: ERRORS },
   { title: "kills", phases: [KILLS] },
 ];

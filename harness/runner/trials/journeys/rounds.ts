@@ -12,8 +12,6 @@ const RECORDINGS_MAX = 5;
 export class Rounds {
   readonly #journey: JourneyRun;
   readonly #isQuick: boolean;
-  /** The routes that no new recording has cured. */
-  readonly #incurable = new Set<string>();
   /** The routes of the last new recording. */
   #renewed: readonly JourneyRoute[] = [];
 
@@ -70,7 +68,7 @@ export class Rounds {
       const mayHelp = agenda.doneCount > doneBefore || (neverClean().length > 0 && journey.slowDown());
       if (!mayHelp) break;
     }
-    for (const name of this.#open) this.#incurable.add(name);
+    for (const name of this.#open) agenda.incurable.add(name);
   }
 
   /** The routes that lack trials of this round. */
@@ -78,7 +76,7 @@ export class Rounds {
     const { agenda, routes } = this.#journey;
     const lacksTrials = (name: string) => phasesUpTo(agenda.round).some(({ title }) => !agenda.doneOn(name).has(title));
     return [...routes].flatMap(([name, { run }]) =>
-      run.facts.answer !== "untested" && lacksTrials(name) && !this.#incurable.has(name) ? name : [],
+      run.facts.answer !== "untested" && lacksTrials(name) && !agenda.incurable.has(name) ? name : [],
     );
   }
 }

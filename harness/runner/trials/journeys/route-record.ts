@@ -16,9 +16,11 @@ const MISSED_JOB =
 export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhole = true): RestoredGroup {
   const { secrets, running, target } = journey.tools.stage;
   const group = run.record();
-  const lack = isWhole && !group.restored.notTested ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
-  const gap = lack ?? (run.findings.hasMissedJob ? MISSED_JOB : undefined);
-  const notTested = group.restored.notTested ?? gap;
+  const { notTested: problem, answer } = group.restored;
+  const isOpen = isWhole && answer !== "untested" && !journey.agenda.incurable.has(run.name);
+  const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
+  const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". It needs a restart or a new recording: ");
+  const notTested = reasons || (run.findings.hasMissedJob ? MISSED_JOB : undefined);
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
     .filter(({ result }) => result === "undeclared")

@@ -40,7 +40,9 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     const further = new FurtherEnvironments(journey, isQuick);
     const records = () =>
-      journey.listed.map((route) => withQuestionedLines(traces.addedTo(recordOf(journey, route, !only)), route.run));
+      journey.listed.map((route) =>
+        withQuestionedLines(traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey)), route.run),
+      );
     let isSaved = false;
     const save = (own: readonly RestoredGroup[]): void => {
       if (isSaved) return;
