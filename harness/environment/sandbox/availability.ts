@@ -1,5 +1,5 @@
 /** The sandbox of this machine, if it has one. */
-import { messageOf } from "../../core/fail.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
 import { Reaper } from "../process/reaper.ts";
 import { type Confine, LateProof, type Proof, prove } from "./proof.ts";
 import { findExisting, profileOf } from "./seatbelt.ts";
@@ -10,8 +10,31 @@ const GAPS_OF_MACOS = [
   "files outside the project",
 ];
 
-/** Resolves to the reason if this machine has no sandbox. `directory`: the folder of the project. */
+/** A busy machine may refuse or kill one process. Only a check that fails each time shows that there is no sandbox. */
+const TRIES_MAX = 3;
+
+/** An earlier check of this process has found a complete sandbox, and the user relies on it. */
+let wasComplete = false;
+
+/**
+ * Resolves to the reason if this machine has no sandbox. Throws if an earlier check has found one, so that no later
+ * environment runs with less protection. `directory`: the folder of the project.
+ */
 export async function provedSandbox(reaper: Reaper, directory: string): Promise<Proof | string> {
+  let proof = await checked(reaper, directory);
+  for (let tries = 1; tries < TRIES_MAX && typeof proof === "string"; tries += 1)
+    proof = await checked(reaper, directory);
+  const problem = problemOf(proof);
+  if (problem !== null && wasComplete)
+    throw new Failure(
+      "not-ready",
+      `the sandbox worked before, and failed its check now, so this environment was not started: ${problem}`,
+    );
+  wasComplete ||= problem === null;
+  return proof;
+}
+
+async function checked(reaper: Reaper, directory: string): Promise<Proof | string> {
   try {
     if (process.platform === "linux")
       return await prove(reaper, async () => (command, policy) => ({ ...command, policy }));

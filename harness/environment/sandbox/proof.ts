@@ -1,11 +1,12 @@
 /** Proves a sandbox: a process inside it must fail to reach a listener, a Unix socket, and a file of Idemproof. */
 
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
+import { exitInWords } from "../process/exit-in-words.ts";
 import { lastLines, type Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import { withoutLinks } from "./paths.ts";
@@ -35,14 +36,24 @@ export class LateProof extends Failure {
   }
 }
 
-/** Prints what it could reach. `own` is the control: a process that can do nothing proves nothing. */
+/** The exit code of the check is `ENDED` plus a bit for each thing that it reached. A log may lag behind an exit. */
+const ENDED = 96;
+const BITS = { own: 1, tcp: 2, unix: 4, file: 8 };
+const ALL_BITS = 15;
+
+/** `own` is the control: a process that can do nothing proves nothing. */
 const SCRIPT = `
 const [port, socket, file] = process.argv.slice(1), net = require("net");
-const reach = (name, ...to) => new Promise((end) => net.connect(...to, () => end(console.log(name))).on("error", end));
-try { require("fs").appendFileSync(file, "x"); console.log("file"); } catch {}
+let code = ${ENDED};
+const reach = (bit, ...to) => new Promise((end) => net.connect(...to, () => end(code |= bit)).on("error", end));
+try { require("fs").appendFileSync(file, "x"); code |= ${BITS.file}; } catch {}
 const own = net.createServer().listen(0, "127.0.0.1", async () => {
-  await Promise.all([reach("own", own.address().port, "127.0.0.1"), reach("tcp", +port, "127.0.0.1"), reach("unix", socket)]);
-  process.exit();
+  await Promise.all([
+    reach(${BITS.own}, own.address().port, "127.0.0.1"),
+    reach(${BITS.tcp}, +port, "127.0.0.1"),
+    reach(${BITS.unix}, socket),
+  ]);
+  process.exit(code);
 });`;
 
 /** `prepare` runs when the listeners exist. Throws if there is no sandbox that blocks TCP. */
@@ -67,15 +78,14 @@ export async function prove(reaper: Reaper, prepare: () => Promise<Confine>): Pr
       stopSignal: "SIGKILL",
     };
     const { exited } = await reaper.start(confine(plain, { ...policyOf({}, [], folder), protectedFiles: [file] }));
-    if ((await Promise.race([exited, sleep(PROOF_MS, null, { ref: false })])) === null) throw new LateProof();
-    const reached = (await readFile(log, "utf8")).split("\n");
-    if (reached.includes("tcp")) throw new Error("a process inside it reached a port outside");
-    if (!reached.includes("own"))
-      throw new Error(`a process inside it could not reach its own port:\n${await lastLines(log)}`);
-    const gaps = [
-      ...(reached.includes("unix") ? ["Unix sockets"] : []),
-      ...(reached.includes("file") ? ["database files"] : []),
-    ];
+    const exit = await Promise.race([exited, sleep(PROOF_MS, null, { ref: false })]);
+    if (exit === null) throw new LateProof();
+    const reached = (exit.code ?? 0) - ENDED;
+    if (reached < 0 || reached > ALL_BITS)
+      throw new Error(`a process inside it ended with ${exitInWords(exit)}:\n${await lastLines(log)}`);
+    if (reached & BITS.tcp) throw new Error("a process inside it reached a port outside");
+    if (!(reached & BITS.own)) throw new Error("a process inside it could not reach its own port");
+    const gaps = [...(reached & BITS.unix ? ["Unix sockets"] : []), ...(reached & BITS.file ? ["database files"] : [])];
     return { confine, gaps };
   } finally {
     tcp.close();

@@ -136,3 +136,11 @@ test("with --skip-address-check, a run says that it has no sandbox and goes on",
   expect(stderr).toContain("this machine has no sandbox");
   expect(stderr).not.toContain("the sandbox is on");
 });
+
+test("the report of a run on a machine without a sandbox says so", { tags: "linux" }, async () => {
+  const directory = await temporaryFiles({});
+  await writeTargetFolder(directory, { start: { sandbox: true } });
+  const args = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--json", "--skip-address-check"];
+  const { stdout } = await idemproof(args, { directory, env: { NODE_OPTIONS: WITHOUT_SANDBOX } });
+  expect(JSON.parse(stdout).notes).toContainEqual(expect.stringContaining("this machine has no sandbox"));
+});

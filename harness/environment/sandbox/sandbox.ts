@@ -34,16 +34,29 @@ const AT_RISK = "so the service can reach your own databases and real providers"
 /** The search reads the whole project, so the environments of a run share it. */
 const riskChecks = new WeakMap<Target, Promise<void>>();
 
-export class Sandbox {
+interface Protection {
   /** Null: this machine has no sandbox, and only the copy protects. */
+  readonly confine: Confine | null;
+  /** What this machine's sandbox lacks, for the reports. */
+  readonly notes: readonly string[];
+}
+
+export class Sandbox {
   readonly #confine: Confine | null;
+  readonly notes: readonly string[];
   readonly #allow: readonly string[];
   readonly #directory: string;
   /** Null: the commands run in the user's folder. */
   readonly copy: ProjectCopy | null;
 
-  private constructor(confine: Confine | null, allow: readonly string[], directory: string, copy: ProjectCopy | null) {
+  private constructor(
+    { confine, notes }: Protection,
+    allow: readonly string[],
+    directory: string,
+    copy: ProjectCopy | null,
+  ) {
     this.#confine = confine;
+    this.notes = notes;
     this.#allow = allow;
     this.#directory = directory;
     this.copy = copy;
@@ -64,10 +77,10 @@ export class Sandbox {
     }
     if (start.sandbox === undefined) return sayOnce(`no sandbox, ${AT_RISK}. Add \`sandbox: true\` to start`);
     const [allow, directory] = [start.sandbox === true ? [] : start.sandbox.allow, serviceDirectory(target)];
-    const confine = await confinementOf(reaper, target, allow, options);
+    const protection = await protectionOf(reaper, target, allow, options);
     await install();
     const copy = isCopied(directory, allow) ? await copyProject(reaper, target, options) : null;
-    return new Sandbox(confine, allow, directory, copy);
+    return new Sandbox(protection, allow, directory, copy);
   }
 
   /** The folder in which the commands run. */
@@ -95,13 +108,13 @@ export class Sandbox {
   }
 }
 
-/** Says what the sandbox does not cover. Null: this machine has none, and nothing is known to be at risk. */
-async function confinementOf(
+/** Says what the sandbox does not cover. Throws if this machine has none, and something is known to be at risk. */
+async function protectionOf(
   reaper: Reaper,
   target: Target,
   allow: readonly string[],
   options: ServerOptions,
-): Promise<Confine | null> {
+): Promise<Protection> {
   const proof = await provedSandbox(reaper, serviceDirectory(target));
   const problem = problemOf(proof);
   if (problem !== null && !options.skipAddressCheck && !isShipped(target)) {
@@ -109,7 +122,11 @@ async function confinementOf(
     riskChecks.set(target, check);
     await check;
   }
-  if (typeof proof === "string") return sayOnce(`this machine has no sandbox, ${AT_RISK}: ${proof}`);
+  if (typeof proof === "string") {
+    const lack = `this machine has no sandbox, ${AT_RISK}`;
+    sayOnce(`${lack}: ${proof}`);
+    return { confine: null, notes: [lack] };
+  }
   reaper.onBlock = (block) => noteBlock(target, block);
   const gaps = [
     ...(target.file.start?.install === undefined ? [] : ["start.install"]),
@@ -118,7 +135,10 @@ async function confinementOf(
     "UDP",
   ];
   sayOnce(`the sandbox is on. It does not cover ${LIST.format(gaps)}`, gaps);
-  return proof.confine;
+  return {
+    confine: proof.confine,
+    notes: problem === null ? [] : [`the sandbox of this machine is incomplete: ${problem}`],
+  };
 }
 
 function isCopied(directory: string, allow: readonly string[]): boolean {
