@@ -5,9 +5,11 @@
 
 import { type ChildProcess, fork } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { readFile, rm } from "node:fs/promises";
+import { statSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
+import { orElse } from "../../core/or-else.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
 import type { Block } from "../sandbox/policy.ts";
@@ -15,11 +17,14 @@ import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { endLeftovers } from "./leftover-processes.ts";
 import type { Exit, FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
 
+export { lastLines } from "./log-excerpt.ts";
 export type { Exit };
 
 export interface KeptProcess {
   readonly pid: number;
   readonly log: string;
+  /** Where its output begins, because a restart adds to the same log. */
+  readonly logFromByte?: number;
   /** Resolves when the process has ended. */
   readonly exited: Promise<Exit>;
   /** Null while the process runs. */
@@ -71,12 +76,14 @@ export class Reaper implements AsyncDisposable {
 
   async start(given: StartCommand): Promise<KeptProcess> {
     const command = { ...given, env: { ...given.env, ...this.addedVariables?.(given) } };
+    const logFromByte = orElse(() => statSync(command.log).size, 0);
     const id = this.#next;
     const exited = new Promise<Exit>((resolve) => this.#exits.set(id, resolve));
     const { pid } = await this.#ask({ do: "start", id, command });
     const kept = {
       pid: pid ?? 0,
       log: command.log,
+      logFromByte,
       exited,
       exit: null as Exit | null,
       signal: async (signal: NodeJS.Signals): Promise<void> => {
@@ -169,17 +176,6 @@ function reportLeft(left: string): void {
 
 function reaperLost(): Failure {
   return new Failure("target-lost", "the reaper process has ended");
-}
-
-const TAIL_LINES = 20;
-
-/** The last lines of a log, for an error message. */
-export async function lastLines(log: string): Promise<string> {
-  const text = await readFile(log, "utf8").catch(() => "");
-  const lines = text.trimEnd().split("\n").slice(-TAIL_LINES);
-  return lines.join("\n").trim() === ""
-    ? "    (it wrote nothing)"
-    : lines.map((line) => `    ${line.slice(0, 400)}`).join("\n");
 }
 
 /** The environment of Idemproof, for the processes that it starts. */

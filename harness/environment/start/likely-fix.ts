@@ -1,7 +1,7 @@
 /** Reads the log of a command that failed to start, and names the likely fix. Each pattern is a real error message. */
-import { readFile } from "node:fs/promises";
 import type { LikelyFix } from "../../core/fail.ts";
 import { isPortTaken } from "../network/port.ts";
+import { logText } from "../process/log-excerpt.ts";
 
 const PARTS = "${postgres.user}:${postgres.password}@${postgres.host}:${postgres.port}/${postgres.database}";
 const ADDRESS = "${postgres.host}:${postgres.port}/${postgres.database}";
@@ -174,7 +174,7 @@ export function portFix(found: string): string {
 }
 
 export async function endOfLog(path: string): Promise<string> {
-  return (await readFile(path, "utf8").catch(() => "")).slice(-LOG_CHARACTERS_MAX);
+  return (await logText(path)).slice(-LOG_CHARACTERS_MAX);
 }
 
 /** The last line of an error message, or "". */

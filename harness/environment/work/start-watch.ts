@@ -3,7 +3,8 @@ import { setMaxListeners } from "node:events";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { exitInWords } from "../process/exit-in-words.ts";
-import { type Exit, type KeptProcess, lastLines } from "../process/reaper.ts";
+import { failedLines } from "../process/log-excerpt.ts";
+import type { Exit, KeptProcess } from "../process/reaper.ts";
 import type { SupervisedProcess } from "../process/supervised-process.ts";
 import { endOfLog, fixLine, likelyFix } from "../start/likely-fix.ts";
 
@@ -45,9 +46,9 @@ export class StartWatch {
     this.#stage = stage;
   }
 
-  async #report(name: string, how: string, { log }: KeptProcess): Promise<void> {
-    const lines = await lastLines(log);
-    const fix = likelyFix(await endOfLog(log)) ?? undefined;
+  async #report(name: string, how: string, ended: KeptProcess): Promise<void> {
+    const lines = await failedLines(ended);
+    const fix = likelyFix(await endOfLog(ended.log)) ?? undefined;
     const message = `start.beside.${name} ${how}; its last lines:\n${lines}${fixLine(fix?.text)}`;
     if (this.#stage === "over") warn(message);
     else this.#failed.abort(new Failure("not-ready", message, { service: { at: "step" }, log: lines, fix }));
