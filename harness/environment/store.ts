@@ -6,6 +6,7 @@ import type { Address } from "../probes/address.ts";
 import type { Catalogue } from "../store-proxy/catalogue.ts";
 import type { DialectClass } from "../store-proxy/dialect.ts";
 import type { ComposeStore } from "./compose/compose-store.ts";
+import type { StatementReader } from "./databases/session-statement.ts";
 import type { Reaper } from "./process/reaper.ts";
 import type { RunningServer, ServerTls, ServerOptions as StartOptions } from "./server.ts";
 import type { ServerOptions } from "./server-options.ts";
@@ -25,6 +26,7 @@ export interface StartedStore {
   dialect(): Promise<DialectClass>;
   /** Without it, a statement that takes long counts as blocked. */
   lockMonitor?(url: string, signal: AbortSignal): Promise<LockMonitor>;
+  readonly statements?: StatementReader;
   /** Starts a relay that counts round trips for a bench. */
   counter?(url: string, tls?: ServerTls): Promise<CountingRelay>;
 }

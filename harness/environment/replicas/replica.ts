@@ -12,9 +12,11 @@ import { accepts, freePort } from "../network/port.ts";
 import type { KeptProcess, Reaper } from "../process/reaper.ts";
 import { withConfigFiles } from "../start/config-files.ts";
 import { likelyFix } from "../start/likely-fix.ts";
+import { Patience } from "../start/patience.ts";
 import { namedPorts } from "../start/start-names.ts";
-import { ClosedPort, type Readiness, startOnFreePort, untilReady } from "../start/start-on-free-port.ts";
+import { ClosedPort, NoResponse, type Readiness, startOnFreePort, untilReady } from "../start/start-on-free-port.ts";
 import { type CommandOptions, type Names, targetCommand } from "../start/target-command.ts";
+import type { Database } from "../store.ts";
 import { type OtherPort, otherPortWatch } from "./other-port.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
 
@@ -74,6 +76,8 @@ export interface ReplicaOptions extends CommandOptions {
   readonly endsAtOtherPort?: boolean;
   /** What `${name}` stands for, beside the ports and the replica's number. */
   readonly names: Names;
+  /** Their statements show the progress of a slow start. */
+  readonly databases?: readonly Database[];
   /** Names that stand for something else in one replica. */
   readonly namesOfReplica?: (replica: number) => Names;
   /** Whether a replica takes messages from a queue. */
@@ -106,7 +110,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
   const fixIn = (log: string) => (elsewhere === null ? likelyFix(log, ports) : { text: elsewhere.message });
   const news = readinessNews(`replica ${number}`, options.onStep, (log) => fixIn(log)?.text ?? null);
   return startOnFreePort({
-    ...readinessOf(options, number),
+    ...readinessOf(options, number, options.databases),
     fixIn,
     onProblem: async (problem, log) => {
       if (!(problem instanceof ClosedPort)) elsewhere = null;
@@ -137,8 +141,23 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
   });
 }
 
-function readinessOf({ start, signal }: ReplicaOptions, number: number): Readiness {
-  return { name: `replica ${number}`, replica: number, readyMs: start.readyMs, readyMsKey: "start.readyMs", signal };
+/** `databases`: left out for a restart, during which other processes use them. */
+function readinessOf(
+  { start, signal, onStep }: ReplicaOptions,
+  number: number,
+  databases?: readonly Database[],
+): Readiness {
+  const name = `replica ${number}`;
+  const echo = start.ready === undefined ? undefined : echoOf(start.ready);
+  const patienceFor = (process: KeptProcess) =>
+    new Patience({ process, databases, echo }, start.readyMs, (progress) => onStep(`${name} is starting: ${progress}`));
+  return { name, replica: number, readyMs: start.readyMs, readyMsKey: "start.readyMs", signal, patienceFor };
+}
+
+/** Matches a line with the path of this request, as a word. */
+function echoOf(ready: string): RegExp {
+  const path = ready.replace(/^\S+ /, "").replaceAll(/[^\w/]/g, ".");
+  return new RegExp(`(^|[\\s"'=])${path}($|[\\s"',])`);
 }
 
 class StartedReplica implements Replica {
@@ -185,11 +204,12 @@ class StartedReplica implements Replica {
     const { ready } = start;
     if (ready === undefined) {
       if (isConsuming?.(this.#number)) return;
-      throw new Error("it does not consume from a queue yet, expected a consumer at the broker in ${amqp}");
+      throw new NoResponse("it does not consume from a queue yet, expected a consumer at the broker in ${amqp}");
     }
     const outcome = await this.#askReady(ready);
     if (outcome.kind !== "responded") {
-      const Problem = outcome.reason === "ECONNREFUSED" ? ClosedPort : Error;
+      const Problem =
+        outcome.reason === "ECONNREFUSED" ? ClosedPort : outcome.reason === "timeout" ? NoResponse : Error;
       throw new Problem(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
     }
     const { status } = outcome;

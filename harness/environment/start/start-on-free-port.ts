@@ -4,8 +4,11 @@ import { Failure, type LikelyFix, messageOf, type ServiceTrouble } from "../../c
 import { unlessAborted } from "../abort.ts";
 import { freePort, isPortTaken } from "../network/port.ts";
 import { exitInWords } from "../process/exit-in-words.ts";
+import { failedLines } from "../process/log-excerpt.ts";
 import { type KeptProcess, lastLines } from "../process/reaper.ts";
 import { endOfLog, fixLine } from "./likely-fix.ts";
+import type { Patience } from "./patience.ts";
+import type { Checks } from "./progress-signs.ts";
 
 /** Limit for servers that find every port taken. */
 const TRIES_MAX = 3;
@@ -17,6 +20,9 @@ const SILENT = "it neither listens nor logs. Check that the command starts the s
 /** A check has found that nothing listens yet. */
 export class ClosedPort extends Error {}
 
+/** A check has found that the server does not respond yet, or does not take messages yet. */
+export class NoResponse extends Error {}
+
 export interface Readiness {
   /** The server in messages, such as "PostgreSQL". */
   readonly name: string;
@@ -26,6 +32,8 @@ export interface Readiness {
   /** Where the user can change `readyMs`, such as `start.readyMs`. */
   readonly readyMsKey?: string;
   readonly signal: AbortSignal;
+  /** For a replica, which may take longer while it makes progress. */
+  readonly patienceFor?: (process: KeptProcess) => Patience;
   /** For a replica: what its log suggests to change. */
   readonly fixIn?: (log: string) => LikelyFix | null;
   /** Called after each check that failed. */
@@ -61,12 +69,14 @@ export async function startOnFreePort<Server extends { readonly process: KeptPro
 export async function untilReady(
   process: KeptProcess,
   check: () => Promise<void>,
-  { name, replica, readyMs, readyMsKey, signal, onProblem, fixIn }: Readiness,
+  { name, replica, readyMs, readyMsKey, signal, onProblem, fixIn, patienceFor }: Readiness,
 ): Promise<void> {
   const began = performance.now();
+  const patience = patienceFor?.(process);
   const service = (isLate: boolean) =>
     replica === undefined ? undefined : ({ at: "start", replica, isLate } as const);
   for (;;) {
+    const askedAt = performance.now();
     const problem = await unlessAborted(signal, problemOf(check));
     // The response may come from another process that took the port first. Then this one ends.
     if (problem === null && process.exit === null) return;
@@ -78,9 +88,11 @@ export async function untilReady(
       });
     }
     const waitedMs = performance.now() - began;
-    if (waitedMs > readyMs) {
-      const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
-      throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem, {
+    if (patience ? await patience.isOver(checksOf(problem, performance.now() - askedAt)) : waitedMs > readyMs) {
+      const limit =
+        patience?.inWords(readyMsKey ?? "") ??
+        `within ${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
+      throw await notReady(`${name} was not ready ${limit}: ${messageOf(problem)}`, process, problem, {
         service: service(true),
         fixIn:
           fixIn &&
@@ -91,6 +103,12 @@ export async function untilReady(
     const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
     await sleep(Math.min(maxMs, Math.max(minMs, waitedMs * shareOfWait)), undefined, { signal });
   }
+}
+
+/** Only the status 503 says that a service is still starting. */
+function checksOf(problem: unknown, tookMs: number): Checks {
+  if (problem instanceof ClosedPort || problem instanceof NoResponse) return { isServing: false, respondingMs: 0 };
+  return { isServing: !(problem instanceof Failure && problem.refusal?.status === 503), respondingMs: tookMs };
 }
 
 function whyEnded(log: string): string {
@@ -109,11 +127,12 @@ function problemOf(check: () => Promise<void>): Promise<unknown> {
 
 async function notReady(
   what: string,
-  { log, exit }: KeptProcess,
+  process: KeptProcess,
   cause: unknown,
   { service, fixIn }: { readonly service: ServiceTrouble | undefined; readonly fixIn: Readiness["fixIn"] | undefined },
 ): Promise<Failure> {
-  const lines = await lastLines(log);
+  const { log, exit } = process;
+  const lines = await failedLines(process);
   const text = await endOfLog(log);
   const fix = fixIn?.(text) ?? undefined;
   const message = `${what}${poolerHint(text)}; its last lines:\n${lines}${fixLine(fix?.text)}`;

@@ -5,13 +5,17 @@ import { Failure } from "../../core/fail.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { unlessAborted } from "../abort.ts";
 import { exitInWords } from "../process/exit-in-words.ts";
-import { lastLines, type Reaper } from "../process/reaper.ts";
+import { failedLines } from "../process/log-excerpt.ts";
+import type { Exit, Reaper } from "../process/reaper.ts";
+import type { Database } from "../store.ts";
 import { endOfLog, fixLine, likelyFix } from "./likely-fix.ts";
+import { Patience } from "./patience.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 
 export interface StepOptions extends CommandOptions {
   readonly logs: string;
   readonly names: Names;
+  readonly databases?: readonly Database[];
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
 }
@@ -28,11 +32,16 @@ export async function runStep(
   options.onStep(`running start.${step}`);
   const log = join(options.logs, `${step}.log`);
   const process = await reaper.start(targetCommand(options, command, options.names, log));
-  const exit = await withTimeLimit(unlessAborted(signal, process.exited), start.prepareMs);
+  const patience = new Patience({ process, databases: options.databases }, start.prepareMs, (progress) =>
+    options.onStep(`running start.${step}: ${progress}`),
+  );
+  const exited = unlessAborted(signal, process.exited);
+  let exit: Exit | null;
+  do exit = await withTimeLimit(exited, patience.betweenLooksMs);
+  while (exit === null && !(await patience.isOver()));
   if (exit?.code === 0) return;
-  const how =
-    exit === null ? `was not done within ${start.prepareMs} ms (start.prepareMs)` : `ended with ${exitInWords(exit)}`;
-  const lines = await lastLines(log);
+  const how = exit === null ? `was not done ${patience.inWords("start.prepareMs")}` : `ended with ${exitInWords(exit)}`;
+  const lines = await failedLines(process);
   const fix = likelyFix(await endOfLog(log)) ?? undefined;
   throw new Failure(
     "not-ready",

@@ -6,11 +6,13 @@ import { quietMsOf, type Work, type WorkStep } from "../../model/run/work.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Injection } from "../failpoints.ts";
 import type { Worker } from "../replicas/worker.ts";
+import { Patience } from "../start/patience.ts";
+import { until } from "../until.ts";
 import { untilQuiet } from "../until-quiet.ts";
 import type { NamedStep, WorkPattern } from "./work-pattern.ts";
 import { type WatchedProcess, WorkWatch } from "./work-watch.ts";
 
-/** A worker has no ready path. It counts as started when it has connected to a store, or after this time. */
+/** A worker has no ready path. It counts as started when it has connected to a store, or after this time without progress. */
 const START_MS = 20_000;
 const LOOK_EVERY_MS = 20;
 
@@ -85,11 +87,12 @@ export class Workers implements WorkerControls, AsyncDisposable {
 
   async untilBack(name: string): Promise<void> {
     const worker = this.#named(name);
-    const end = performance.now() + START_MS;
     const isBack = (): boolean =>
       worker.supervised.process.exit === null && (!this.#wasConnected.get(name) || isConnected(worker));
-    do await sleep(LOOK_EVERY_MS);
-    while (!isBack() && performance.now() < end);
+    await sleep(LOOK_EVERY_MS);
+    if (!(await until(() => worker.supervised.process.exit === null, START_MS, LOOK_EVERY_MS))) return;
+    const patience = new Patience({ process: worker.supervised.process }, START_MS);
+    while (!isBack() && !(await patience.isOver())) await sleep(LOOK_EVERY_MS);
   }
 
   pause(name: string): Promise<void> {

@@ -59,7 +59,9 @@ export const start = z.strictObject({
     .min(100)
     .max(3_600_000)
     .default(300_000)
-    .describe("How long each of `install`, `migrate`, `prepare`, and `seed` may take, in milliseconds"),
+    .describe(
+      "How long each of `install`, `migrate`, `prepare`, and `seed` may take, in milliseconds. A step that makes progress gets more time",
+    ),
   files: files
     .optional()
     .describe(
@@ -118,7 +120,9 @@ export const start = z.strictObject({
     .min(100)
     .max(600_000)
     .default(20_000)
-    .describe("How long a replica may take until it is ready, in milliseconds"),
+    .describe(
+      "How long a replica may take until it is ready, in milliseconds. A replica that makes progress gets more time",
+    ),
   sandbox: sandbox
     .optional()
     .describe(

@@ -18,6 +18,7 @@ export const postgres: Store = {
   isInUse: async (...args) => (await import("./in-use.ts")).isInUse(...args),
   dialect: async () => (await import("./dialect.ts")).PostgresDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
+  statements: async (...args) => (await import("./session-statements.ts")).sessionStatements(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   restorable: async (...args) => (await import("./restorable.ts")).openRestorable(...args),
   databaseList: async (...args) => (await import("./database-list.ts")).openDatabaseList(...args),

@@ -1,0 +1,78 @@
+/** How long to wait for a process of the service: for its given time, and after that as long as it makes progress. */
+import { type Checks, ProgressSigns, type Watched } from "./progress-signs.ts";
+
+/** A start may be silent for half of its given time, but not for longer than this. */
+const SILENCE_MS_MAX = 60_000;
+/** The hard limit, for a process that seems to make progress for ever. The smaller of the two holds. */
+const OVERTIME = { times: 30, maxMs: 600_000 };
+const LOOKS = { perSilence: 4, everyMsMax: 2_000 };
+const UNCHECKED: Checks = { isServing: false, respondingMs: 0 };
+
+export class Patience {
+  readonly #began = performance.now();
+  readonly #givenMs: number;
+  readonly #silenceMs: number;
+  readonly #limitMs: number;
+  readonly #signs: ProgressSigns;
+  readonly #onProgress: (text: string) => void;
+  /** These two count from the beginning of the wait. */
+  #lookedMs: number | null = null;
+  #progressMs: number | null = null;
+  #respondingMs = 0;
+
+  /** `onProgress` gets a text such as `after 75 s, it logged: …`. */
+  constructor(watched: Watched, givenMs: number, onProgress: (text: string) => void = () => undefined) {
+    this.#givenMs = givenMs;
+    this.#silenceMs = Math.min(givenMs / 2, SILENCE_MS_MAX);
+    this.#limitMs = givenMs + Math.min(OVERTIME.times * givenMs, OVERTIME.maxMs);
+    this.#signs = new ProgressSigns(watched, this.#silenceMs);
+    this.#onProgress = onProgress;
+  }
+
+  get betweenLooksMs(): number {
+    return Math.min(this.#silenceMs / LOOKS.perSilence, LOOKS.everyMsMax);
+  }
+
+  /** Call it again and again during the wait. A start that ends in the first half of its time costs no look. */
+  async isOver({ isServing, respondingMs }: Checks = UNCHECKED): Promise<boolean> {
+    const nowMs = this.#waitedMs;
+    if (nowMs < Math.min(this.#givenMs - this.#silenceMs, SILENCE_MS_MAX)) return false;
+    this.#respondingMs += respondingMs;
+    const isDue = this.#lookedMs === null || nowMs - this.#lookedMs >= this.betweenLooksMs;
+    if (isDue || nowMs > this.#endMs) await this.#look(isServing);
+    return nowMs > this.#endMs;
+  }
+
+  /** For the message when the wait is over, such as `within 500 ms (start.readyMs)`. */
+  inWords(key: string): string {
+    const given = `within ${this.#givenMs} ms (${key})`;
+    if ((this.#progressMs ?? 0) <= this.#givenMs) return given;
+    const more = `${given}, nor in ${secondsOf(this.#waitedMs - this.#givenMs)} s more`;
+    return this.#endMs === this.#limitMs
+      ? `${more}, although it still made progress`
+      : `${more}, and its progress has stopped`;
+  }
+
+  get #waitedMs(): number {
+    return performance.now() - this.#began;
+  }
+
+  get #endMs(): number {
+    return Math.min(this.#limitMs, Math.max(this.#givenMs, (this.#progressMs ?? 0) + this.#silenceMs));
+  }
+
+  async #look(isServing: boolean): Promise<void> {
+    const isFirst = this.#lookedMs === null;
+    const sign = await this.#signs.look({ isServing, respondingMs: this.#respondingMs });
+    this.#lookedMs = this.#waitedMs;
+    this.#respondingMs = 0;
+    // The signs of the first look may be old.
+    if (sign === null || isFirst) return;
+    this.#progressMs = this.#lookedMs;
+    this.#onProgress(`after ${secondsOf(this.#lookedMs)} s, ${sign}`);
+  }
+}
+
+function secondsOf(ms: number): number {
+  return Math.ceil(ms / 1_000);
+}

@@ -1,0 +1,110 @@
+/** What shows that a process is getting on with its start: new lines, new statements, and time on the processor. */
+
+import type { StatementReader } from "../databases/session-statement.ts";
+import { shapeOf } from "../process/log-errors.ts";
+import { logText } from "../process/log-excerpt.ts";
+import { cpuMsOfGroup } from "../process/process-group.ts";
+import type { KeptProcess } from "../process/reaper.ts";
+
+/** A process that only waits, or tries a connection again, needs less of a core. One that works gets more on a busy machine. */
+const WORKING_SHARE = 0.05;
+/** Limit for the question to a database. */
+const STATEMENTS_MS = 2_000;
+const SHOWN_CHARACTERS = 120;
+/** Such a line, if it comes again, shows a loop. */
+const TROUBLE = /error|exception|fatal|panic|fail|refused|retry|trying|restart|waiting|unavailable|unable|could not/i;
+
+export interface Watched {
+  readonly process: KeptProcess;
+  readonly databases?:
+    | readonly { readonly url: string; readonly store: { readonly statements?: StatementReader } }[]
+    | undefined;
+  /** Matches what the process logs about the checks of its readiness. */
+  readonly echo?: RegExp | undefined;
+}
+
+/** What the checks of readiness have found since the last look. */
+export interface Checks {
+  /** The process responds, and does not say that it is starting. Its work may then be that of a running service. */
+  readonly isServing: boolean;
+  /** How long it took to respond. It may have used the processor for that. */
+  readonly respondingMs: number;
+}
+
+export class ProgressSigns {
+  readonly #watched: Watched;
+  /** So much time on the processor is one sign. */
+  readonly #workMs: number;
+  readonly #shapes = new Set<string>();
+  #linesRead = 0;
+  /** A line about trouble has come again, and nothing new since. */
+  #isLooping = false;
+  #cpuMs = 0;
+  #workedMs = 0;
+  #running: readonly string[] = [];
+
+  /** `spanMs`: the time within which one sign is expected. */
+  constructor(watched: Watched, spanMs: number) {
+    this.#watched = watched;
+    this.#workMs = WORKING_SHARE * spanMs;
+  }
+
+  /** The progress since the last look in words, or null. The first look covers the time since the start. */
+  async look({ isServing, respondingMs }: Checks): Promise<string | null> {
+    const line = await this.#newLine();
+    const statement = isServing ? undefined : await this.#statement();
+    const hasWorked = this.#hasWorked(isServing || this.#isLooping ? Infinity : respondingMs);
+    if (line !== undefined) return `it logged: ${shortened(line)}`;
+    if (statement !== undefined) return `its database runs: ${shortened(statement)}`;
+    return hasWorked ? "it uses the processor" : null;
+  }
+
+  async #newLine(): Promise<string | undefined> {
+    const { process, echo } = this.#watched;
+    const all = (await logText(process.log, process.logFromByte)).split("\n").slice(0, -1);
+    const lines = all.slice(this.#linesRead).filter((line) => !echo?.test(line));
+    this.#linesRead = all.length;
+    let latest: string | undefined;
+    for (const line of lines) {
+      const isNew = this.#isNew(line);
+      if (isNew) latest = line;
+      this.#isLooping = !isNew && (this.#isLooping || TROUBLE.test(line));
+    }
+    return latest;
+  }
+
+  /** A statement of a new kind, or one that has been running since the last look. Only its beginning: values may be secret. */
+  async #statement(): Promise<string | undefined> {
+    const { databases = [] } = this.#watched;
+    const signal = AbortSignal.timeout(STATEMENTS_MS);
+    const asked = databases.map(({ store, url }) => store.statements?.(url, signal, STATEMENTS_MS) ?? []);
+    // A database that does not respond shows no progress.
+    const found = await Promise.all(asked).catch(() => []);
+    const statements = found.flat();
+    const before = this.#running;
+    this.#running = statements.flatMap(({ runningId }) => runningId ?? []);
+    const signs = statements.filter(
+      ({ text, runningId }) => this.#isNew(text.replaceAll(/'[^']*'?/g, "")) || before.includes(runningId ?? ""),
+    );
+    return signs[0]?.text.replace(/['"$(].*/s, "");
+  }
+
+  #hasWorked(uncountedMs: number): boolean {
+    const cpuMs = cpuMsOfGroup(this.#watched.process.pid) ?? 0;
+    this.#workedMs += Math.max(0, cpuMs - this.#cpuMs - uncountedMs);
+    this.#cpuMs = cpuMs;
+    if (this.#workedMs < this.#workMs) return false;
+    this.#workedMs = 0;
+    return true;
+  }
+
+  #isNew(text: string): boolean {
+    const known = this.#shapes.size;
+    return this.#shapes.add(shapeOf(text)).size > known;
+  }
+}
+
+function shortened(text: string): string {
+  const line = text.replaceAll(/\s+/g, " ").trim();
+  return line.length > SHOWN_CHARACTERS ? `…${line.slice(-SHOWN_CHARACTERS)}` : line;
+}
