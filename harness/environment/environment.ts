@@ -131,7 +131,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     ...(stack && { unknownStores: unknownStoresIn(stack.plan), containerFiles: stack.files() }),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     environmentEnded: servers.ended,
-    ...(sandbox && { sandboxNotes: () => sandboxNotes(target) }),
+    ...(sandbox && { sandboxNotes: () => [...sandbox.notes, ...sandboxNotes(target)] }),
   };
   const running =
     file.start === undefined
@@ -166,6 +166,7 @@ async function startTarget(
     logs: options.logs,
     secrets: [...options.secrets, ...Object.values(names).flatMap(passwordIn)].filter((text) => text !== ""),
     sandbox: options.sandbox,
+    databases: servers.databases,
     hasHttp2: file.http2 !== undefined,
     names,
     namesOfReplica: (replica: number) => ({
@@ -184,7 +185,7 @@ async function startTarget(
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
   const beforeData = async (urls: readonly URL[] = []) =>
     options.beforeData?.({ ...given, names, urls, directory: shared.directory });
-  const migrating = { ...shared, start, file, databases: servers.databases };
+  const migrating = { ...shared, start, file };
   await options.preparation.apply(reaper, migrating, beforeData);
   await options.beforeReplicas?.();
   const afterStart = await options.preparation.ofStart.apply(reaper, migrating);
