@@ -6,9 +6,9 @@ const ERROR_LINE =
   /\w(Error|Exception)\b|\b(error|exception|fatal|panic)(:|\]| \[| TS\d| in thread)|\b(Error|ERROR|FATAL|SEVERE|CRITICAL|Caused by)\b|"(error|fatal)"|level=(error|fatal)|: (command )?not found$/;
 /** Frames, lines of code, and properties of a dumped object may name an error, and do not say which. */
 const TRACE_LINE =
-  /^\s*(at |File "|raise |except\b|throw |Emitted 'error' event|\(Background on this error|npm (error|ERR!)|During handling|The above exception)|\bnew \w*Error\(|^\s+(severity|name|level|stack|type): /;
+  /^\s*(at |File "|raise |except\b|throw |Emitted 'error' event|\(Background on this error|npm (error|ERR!)|During handling|The above exception)|Error(\.\w+)?\(|^\s*(class|function|const|if) .*[{:;]$|^\s+(severity|name|level|stack|type): /;
 /** Such as `TypeError: x` and `Caused by: java.net.ConnectException`, but not a message that only mentions an error. */
-const EXCEPTION_LINE = /^\s*(Caused by: )?[\w.$]*(Error|Exception)\b( \[\w+\])?(:|$)/;
+const EXCEPTION_LINE = /^\s*(Caused by: )?[\w.$]*(Error|Exception)\b( \[\w+\])?(:|$)/i;
 const CAUSE_LINE = /^\s*(Caused by:|\[cause\]:)/;
 
 export function isErrorLine(line: string): boolean {

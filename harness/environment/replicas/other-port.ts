@@ -1,7 +1,9 @@
 /** Notices a replica that has finished its start, and serves HTTP at another address than the one that it was given. */
 import { sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { listeningPorts } from "../process/listening-ports.ts";
+import { shapeOf } from "../process/log-errors.ts";
 import { cpuMsOfGroup } from "../process/process-group.ts";
 import type { KeptProcess } from "../process/reaper.ts";
 import type { Endpoint } from "../sandbox/policy.ts";
@@ -12,7 +14,7 @@ const BETWEEN_LOOKS_MS = 1_000;
 /** A service may open a port for metrics long before its own. While it starts, it uses the processor. */
 const IDLE_SHARE = 0.1;
 const IDLE_LOOKS = 2;
-/** For a service that is never idle, and for a system that does not tell. */
+/** For a service that is never idle, and for a system that does not tell. A new line in its log begins the count again. */
 const LOOKS_MAX = 15;
 const REQUEST_MS = 1_000;
 const AT_LOOPBACK: Readonly<Record<string, string>> = {
@@ -42,27 +44,36 @@ export class OtherPort extends Failure {
 export function otherPortWatch(replica: number, signal: AbortSignal) {
   let last = { at: performance.now(), cpuMs: 0 };
   let [looks, idleLooks] = [0, 0];
+  const shapes = new Set<string>();
+  /** A server of another protocol may log an error for each request. */
+  const notHttp = new Set<number>();
   return async ({ pid, log }: KeptProcess, names: Names): Promise<OtherPort | null> => {
     if (performance.now() - last.at < BETWEEN_LOOKS_MS) return null;
     const [before, now] = [last, { at: performance.now(), cpuMs: cpuMsOfGroup(pid) ?? Number.NaN }];
     last = now;
     const listening = await listeningPorts(pid);
-    looks = listening.length === 0 ? 0 : looks + 1;
-    idleLooks = looks > 0 && now.cpuMs - before.cpuMs < IDLE_SHARE * (now.at - before.at) ? idleLooks + 1 : 0;
+    const text = listening.length === 0 ? "" : await endOfLog(log);
+    const known = shapes.size;
+    for (const line of text.split("\n")) shapes.add(shapeOf(line));
+    looks = listening.length === 0 || shapes.size > known ? 0 : looks + 1;
+    idleLooks =
+      listening.length > 0 && now.cpuMs - before.cpuMs < IDLE_SHARE * (now.at - before.at) ? idleLooks + 1 : 0;
     if (idleLooks < IDLE_LOOKS && looks < LOOKS_MAX) return null;
     // It may have opened its own port since the last check.
     if (listening.some(({ host, port }) => String(port) === names["port"] && host !== "::1")) return null;
-    const text = await endOfLog(log);
-    for (const one of listening)
-      if (!isOfOtherServer(text, one.port) && (await servesHttp(one, signal)))
-        return new OtherPort(one, names, replica);
+    for (const one of listening) {
+      if (notHttp.has(one.port) || isOfOtherServer(text, one.port)) continue;
+      const outcome = await asked(one, signal);
+      if (outcome?.kind === "responded") return new OtherPort(one, names, replica);
+      if (outcome?.kind === "indeterminate" && outcome.reason !== "timeout") notHttp.add(one.port);
+    }
     return null;
   };
 }
 
-async function servesHttp({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
-  if (!(host in AT_LOOPBACK)) return false;
+async function asked({ host, port }: Endpoint, signal: AbortSignal): Promise<Outcome | null> {
+  if (!(host in AT_LOOPBACK)) return null;
   const request = { method: "GET", path: "/", headers: {}, body: "" };
   const url = new URL(`http://${AT_LOOPBACK[host]}:${port}`);
-  return (await sendOnce(url, request, { timeoutMs: REQUEST_MS, signal })).kind === "responded";
+  return sendOnce(url, request, { timeoutMs: REQUEST_MS, signal });
 }

@@ -4,7 +4,9 @@ import { type Checks, ProgressSigns, type Watched } from "./progress-signs.ts";
 /** A start may be silent for half of its given time, but not for longer than this. */
 const SILENCE_MS_MAX = 60_000;
 /** The hard limit, for a process that seems to make progress for ever. The smaller of the two holds. */
-const OVERTIME = { times: 30, maxMs: 600_000 };
+const OVERTIME = { times: 30, maxMs: 20 * 60_000 };
+/** A start that is over by then needs no look. */
+const UNWATCHED_MS = 10_000;
 const LOOKS = { perSilence: 4, everyMsMax: 2_000 };
 const UNCHECKED: Checks = { isServing: false, respondingMs: 0 };
 
@@ -33,10 +35,10 @@ export class Patience {
     return Math.min(this.#silenceMs / LOOKS.perSilence, LOOKS.everyMsMax);
   }
 
-  /** Call it again and again during the wait. A start that ends in the first half of its time costs no look. */
+  /** Call it again and again during the wait. */
   async isOver({ isServing, respondingMs }: Checks = UNCHECKED): Promise<boolean> {
     const nowMs = this.#waitedMs;
-    if (nowMs < Math.min(this.#givenMs - this.#silenceMs, SILENCE_MS_MAX)) return false;
+    if (nowMs < Math.min(this.#silenceMs, UNWATCHED_MS)) return false;
     this.#respondingMs += respondingMs;
     const isDue = this.#lookedMs === null || nowMs - this.#lookedMs >= this.betweenLooksMs;
     if (isDue || nowMs > this.#endMs) await this.#look(isServing);
