@@ -12,6 +12,8 @@ export class SupervisedProcess {
   process: KeptProcess;
   /** Called when the process has ended by itself. */
   onEnd: (ended: KeptProcess) => void = () => undefined;
+  /** The last process that has ended by itself with an error, and when, by `performance.now()`. */
+  lastFailure: { readonly process: KeptProcess; readonly at: number } | undefined;
   #isKilled = false;
 
   private constructor(first: KeptProcess) {
@@ -37,7 +39,8 @@ export class SupervisedProcess {
   async #supervise(reaper: Reaper, command: StartCommand): Promise<void> {
     for (let pauseMs = RESTART_AFTER_MS; ; pauseMs = Math.min(2 * pauseMs, RESTART_AFTER_MS_MAX)) {
       const startedAt = performance.now();
-      await this.process.exited;
+      const { code } = await this.process.exited;
+      if (!this.#isKilled && code !== 0) this.lastFailure = { process: this.process, at: performance.now() };
       if (!this.#isKilled && !reaper.isEnding) this.onEnd(this.process);
       if (this.#isKilled || performance.now() - startedAt > STABLE_MS) pauseMs = RESTART_AFTER_MS;
       if (!this.#isKilled) await sleep(pauseMs, undefined, { ref: false });

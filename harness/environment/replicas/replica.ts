@@ -76,6 +76,8 @@ export interface ReplicaOptions extends CommandOptions {
   readonly endsAtOtherPort?: boolean;
   /** What `${name}` stands for, beside the ports and the replica's number. */
   readonly names: Names;
+  /** The port that the first replica tries first. The workers start before it, and may call it. */
+  readonly firstPort?: number;
   /** Their statements show the progress of a slow start. */
   readonly databases?: readonly Database[];
   /** Names that stand for something else in one replica. */
@@ -111,6 +113,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
   const news = readinessNews(`replica ${number}`, options.onStep, (log) => fixIn(log)?.text ?? null);
   return startOnFreePort({
     ...readinessOf(options, number, options.databases),
+    port: number === 0 ? options.firstPort : undefined,
     fixIn,
     onProblem: async (problem, log) => {
       if (!(problem instanceof ClosedPort)) elsewhere = null;

@@ -3,11 +3,13 @@
 import type { TargetFile } from "../../model/target/target.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { KeptProcess } from "../process/reaper.ts";
+import type { SupervisedProcess } from "../process/supervised-process.ts";
 import type { Names } from "../start/target-command.ts";
 
 interface WorkerProcess {
   /** The process that runs now, or that ran last. */
   readonly process: KeptProcess;
+  readonly lastFailure?: SupervisedProcess["lastFailure"];
   /** Its supervisor starts it again at once, and does not count this end as a failure. */
   kill(): Promise<void>;
 }

@@ -21,8 +21,8 @@ export async function withConfigFiles(reaper: Reaper, start: TargetStart, given:
   return names;
 }
 
-/** A migration or a worker reads the same config as a replica, and needs valid ports in it. */
-async function sparePorts(start: TargetStart): Promise<Names> {
+/** A migration or a worker reads the same settings as a replica, and needs valid ports in them. */
+export async function sparePorts(start: TargetStart): Promise<Names> {
   const named = await namedPorts(start, "port");
   return { ...named, port: String(await freePort()), http2Port: String(await freePort()), replica: "0" };
 }

@@ -41,6 +41,8 @@ export interface Readiness {
 }
 
 export interface ServerStart<Server> extends Readiness {
+  /** For the first try. Default: a free one. */
+  readonly port?: number | undefined;
   /** `tries` counts from 1. */
   start(port: number, tries: number): Promise<Server>;
   /** Asks the server once. Throws while it is not ready, and says why. */
@@ -52,7 +54,7 @@ export async function startOnFreePort<Server extends { readonly process: KeptPro
   options: ServerStart<Server>,
 ): Promise<Server> {
   for (let tries = 1; ; tries += 1) {
-    const server = await options.start(await freePort(), tries);
+    const server = await options.start((tries === 1 && options.port) || (await freePort()), tries);
     try {
       await untilReady(server.process, () => options.check(server), options);
       return server;

@@ -38,7 +38,7 @@ export function targetCommand(
   return sandbox?.confine(plain, names) ?? plain;
 }
 
-/** `prepare` has no ports. The variables that would hold one are left out. */
+/** `migrate` and `prepare` have no ports, so that they store none. The variables that would hold one are left out. */
 function environmentOf({ env }: TargetStart, names: Names): Readonly<Record<string, string>> {
   const isKnown = (text: string): boolean => namesIn(text).every((name) => name in names || !isReplicaName(name));
   const known = Object.entries(env).filter(([, text]) => isKnown(text));

@@ -6,10 +6,16 @@ import { SupervisedProcess } from "../process/supervised-process.ts";
 import type { ReplicaOptions } from "../replicas/replica.ts";
 import type { RoutedWorker, Worker, WorkerName } from "../replicas/worker.ts";
 import type { Servers } from "../servers.ts";
-import { withConfigFiles } from "../start/config-files.ts";
-import { targetCommand } from "../start/target-command.ts";
+import { sparePorts, withConfigFiles } from "../start/config-files.ts";
+import { type TargetStart, targetCommand } from "../start/target-command.ts";
 import { proxiedRoute } from "../statements/store-proxies.ts";
 import type { StartWatch } from "./start-watch.ts";
+
+/** Such as `API_URL: http://127.0.0.1:${port}`. A process calls that address, and does not listen there. */
+const SERVICE_URL = {
+  name: /^(?!.*(LISTEN|BIND)).*(UR[LI]|ENDPOINT|BASE)$/i,
+  port: /(?<=^(?:http|ws)s?:\/\/[^/]+:)\$\{port\}/,
+};
 
 export function routedWorkers(
   workers: readonly WorkerName[],
@@ -32,21 +38,33 @@ export function routedWorkers(
   );
 }
 
-/** These processes have no ready path. A replica may need them to become ready. */
+/** These processes have free ports of their own, and no ready path. A replica may need them to become ready. */
 export async function startBeside(
   reaper: Reaper,
   options: ReplicaOptions,
   routed: readonly RoutedWorker[],
   watch: StartWatch,
 ): Promise<readonly Worker[]> {
+  const start = withServiceUrls(options);
   const workers: Worker[] = [];
   for (const worker of routed) {
-    const names = await withConfigFiles(reaper, options.start, { ...options.names, ...worker.names });
+    const given = { ...options.names, ...worker.names, ...(await sparePorts(start)) };
+    const names = await withConfigFiles(reaper, start, given);
     const log = join(options.logs, `${worker.name}.log`);
-    const command = targetCommand(options, options.start.beside[worker.given] ?? "", names, log);
+    const command = targetCommand({ ...options, start }, start.beside[worker.given] ?? "", names, log);
     const supervised = await SupervisedProcess.start(reaper, { ...command, sender: { worker: worker.name } });
     watch.follow(worker.given, supervised);
     workers.push({ ...worker, supervised });
   }
   return workers;
+}
+
+/** The URLs of the service lead to its first replica. */
+function withServiceUrls({ start, firstPort }: ReplicaOptions): TargetStart {
+  if (firstPort === undefined) return start;
+  const env = Object.entries(start.env).map(([name, text]) => [
+    name,
+    SERVICE_URL.name.test(name) ? text.replace(SERVICE_URL.port, String(firstPort)) : text,
+  ]);
+  return { ...start, env: Object.fromEntries(env) };
 }
