@@ -24,6 +24,7 @@ import type { EnvironmentOptions } from "./environment-options.ts";
 import { LineHook } from "./lines/line-hook.ts";
 import { checkEnvironment } from "./machine/platform.ts";
 import type { Links } from "./network/links.ts";
+import { freePort } from "./network/port.ts";
 import { replicaRoutes, withLinks } from "./network/routes.ts";
 import { endInWords } from "./process/exit-in-words.ts";
 import { SCRATCH_PREFIX, servePauses, socketOf } from "./process/pause-socket.ts";
@@ -196,7 +197,14 @@ async function startTarget(
   const project = options.sandbox?.serviceCopy?.root ?? shared.directory;
   const findsLines = stack === null && start.lines !== false;
   const lineHook = findsLines && options.hasLineHook ? await LineHook.add(reaper, project, "senders") : undefined;
-  const starting = { ...shared, start, signal: watch.signal, ...(lineHook && { withRetry: lineHook.orWithout }) };
+  const firstPort = await freePort();
+  const starting = {
+    ...shared,
+    start,
+    firstPort,
+    signal: watch.signal,
+    ...(lineHook && { withRetry: lineHook.orWithout }),
+  };
   const beside = await startBeside(reaper, starting, routed, watch);
   const replicas = await startReplicas(reaper, starting, async (replica) => {
     await afterStart?.({ replica, workers: beside, hasCalled: Boolean(servers.dependencies?.log.calls.length) });
