@@ -6,6 +6,7 @@ import { shownResponse } from "../../detect/client.ts";
 import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
+import { failedProcessText } from "../../environment/work/failed-process.ts";
 import type { Recorded } from "../../journeys/recorded.ts";
 import { lineOf } from "../../journeys/routes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
@@ -47,15 +48,20 @@ export class FailedTest extends Failure {
 export async function runTest(
   name: string,
   { command, urlVariable, port = 0, timeoutMs = SILENCE_MS }: JourneyFile,
-  { urls: [url], commands }: RunningTarget,
+  running: RunningTarget,
   signal: AbortSignal,
   openProxy = openRecorder,
 ): Promise<readonly Recorded[]> {
+  const {
+    urls: [url],
+    commands,
+  } = running;
   if (url === undefined || commands === undefined) throw new Error("a journey needs a service that was started");
   await using proxy = await openProxy(url, port);
   const variables = { IDEMPROOF_URL: proxy.url, ...(urlVariable && { [urlVariable]: proxy.url }) };
   const { process, log } = await commands.startTest(command, new URL(proxy.url), variables);
-  const untilMs = performance.now() + WHOLE_MS;
+  const began = performance.now();
+  const untilMs = began + WHOLE_MS;
   while (process.exit === null && proxy.silentMs < timeoutMs && performance.now() < untilMs)
     await sleep(LOOK_MS, undefined, { signal });
   const [{ exit }, { requests }] = [process, proxy];
@@ -68,5 +74,7 @@ export async function runTest(
         ? `did not end in ${WHOLE_MS / 60_000} minutes: choose a shorter test`
         : `hangs. It sent no request for ${timeoutMs / 1000} s: let it end by itself, or raise journeys.${name}.timeoutMs`;
   const output = (await endOfLog(log)).trim().slice(-OUTPUT_CHARACTERS);
-  throw new FailedTest(`the test of the journey ${name} ${problem}`, output, requests);
+  // The caller of this function names a replica that has ended.
+  const cause = running.ended() === null ? await failedProcessText(running, began) : "";
+  throw new FailedTest(`${cause}the test of the journey ${name} ${problem}`, output, requests);
 }

@@ -4,6 +4,7 @@ import { Failure } from "../../../core/fail.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../../environment/start/likely-fix.ts";
 import { until } from "../../../environment/until.ts";
+import { failedProcessText } from "../../../environment/work/failed-process.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
@@ -79,6 +80,7 @@ export async function recordTest(
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
   const { origin } = recorder.url;
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
+  const began = performance.now();
   const { process, log } = await running.commands.startTest(journey.command, recorder.url, variables);
   const { timeoutMs = HANGS_AFTER_MS } = journey;
   const isOver = () => process.exit !== null || signal.aborted || performance.now() - recorder.activeAt > timeoutMs;
@@ -98,9 +100,10 @@ export async function recordTest(
   if (problem) {
     const lines = (await endOfLog(log)).trimEnd().split("\n").slice(-OUTPUT_LINES);
     const output = lines.join("") === "" ? "It wrote nothing" : `Its output (${log}):\n  ${lines.join("\n  ")}`;
+    const cause = await failedProcessText(running, began);
     const failure = new TestFailure(
       "not-ready",
-      redacted(`journeys.${name}: \`${journey.file ?? journey.command}\` ${problem}. ${output}`, secrets),
+      redacted(`${cause}journeys.${name}: \`${journey.file ?? journey.command}\` ${problem}. ${output}`, secrets),
     );
     failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
     throw failure;
