@@ -4,6 +4,7 @@ import { parseJson } from "../../core/json.ts";
 import { distinct } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import { programPath } from "./stacks/workspace.ts";
 
 export interface ScheduledJob {
   /** Where it was found, such as `crontab`. */
@@ -65,10 +66,6 @@ function jobOf(line: string, files: ProjectFiles): Omit<ScheduledJob, "place"> |
     .filter((path) => `/${wanted}`.endsWith(`/${path}`))
     .toSorted((one, other) => other.length - one.length)[0];
   if (script === undefined || (basename(script) !== "manage.py" && OWN_CLOCK.test(files.text(script)))) return null;
-  const runner = program.startsWith("python")
-    ? "python3"
-    : program === "node"
-      ? program
-      : `node_modules/.bin/${program}`;
+  const runner = program.startsWith("python") ? "python3" : program === "node" ? program : programPath(files, program);
   return { script, command: `${runner}${flags} ${isModule ? named : script}${rest}` };
 }

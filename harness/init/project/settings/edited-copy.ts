@@ -2,7 +2,7 @@
  * No variable changes an address that is fixed in a config file or in a script. So each process runs in a copy of the
  * project, which has the addresses of the run. The project's own files stay as they are.
  */
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import type { Written } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
@@ -11,6 +11,7 @@ import { BROKER } from "../databases/kafka-broker.ts";
 import { MONGO } from "../databases/mongo-server.ts";
 import { SQL_CLIENTS } from "../databases/sql-files.ts";
 import type { Stack } from "../stacks/stack.ts";
+import { hoistingFolders, pathBelow } from "../stacks/workspace.ts";
 import { isEnvFile } from "./env-files.ts";
 import { portEdits, storeEdits } from "./setting-edits.ts";
 import { codeFiles, configFiles, SAMPLE_MARK, type SettingsFile } from "./settings.ts";
@@ -18,15 +19,12 @@ import { codeFiles, configFiles, SAMPLE_MARK, type SettingsFile } from "./settin
 export const ENTERS_COPY = ". ${files}/copy.sh && ";
 
 const SCRIPT = "copy.sh";
-/** They are large, and a link to them does as well. */
-const LINKED = ["node_modules", ".venv", "venv", "vendor", ".idemproof"];
-const LEFT_OUT = [...LINKED, ".git", "reports"].map((name) => `--exclude ./${name}`).join(" ");
-/** With -h, no link leads from the copy to a file that an edit would overwrite. */
-const COPYING = `project=$PWD
-mkdir \${files}/copy-$$ && cd \${files}/copy-$$ || exit 1
-tar -chf - -C "$project" ${LEFT_OUT} . | tar -xf -
-for one in ${LINKED.join(" ")}; do test ! -e "$project/$one" || ln -s "$project/$one" .; done
-`;
+/** They are large, and a link to them does as well. So does one to each `node_modules`, also that of a package in a workspace. */
+const LINKED = [".venv", "venv", "vendor", ".idemproof"];
+const LEFT_OUT = [
+  ...[...LINKED, ".git", "reports"].map((name) => `--exclude ./${name}`),
+  "--exclude node_modules",
+].join(" ");
 
 /** The `start` with the stores of the run in each such file, and with the files that the project has only samples of. */
 export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Stack | null): Written | null {
@@ -34,7 +32,7 @@ export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Sta
     .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))
     .map((file) => [file, storeEdits(file, stack ?? { libraries: "" })] as const)
     .filter(([{ path, isCode }, edits]) => edits.length > 0 || (!isCode && realPath(path) !== path));
-  const copied = withCopy(start, edited, envFileSteps(files, Object.keys(mapIn(start, ["env"]))));
+  const copied = withCopy(start, files, edited, envFileSteps(files, Object.keys(mapIn(start, ["env"]))));
   const stores = edited.flatMap(([, edits]) => storesWithoutPort(edits));
   return copied && stores.reduce((one, store) => withPortOfRun(one, store, files.has("package.json")), copied);
 }
@@ -45,7 +43,7 @@ export function withPortInCopy(start: Written, port: string, files: ProjectFiles
     .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))
     .map((file) => [file, portEdits(file, port)] as const)
     .filter(([, edits]) => edits.length > 0);
-  return withCopy(start, edited, []);
+  return withCopy(start, files, edited, []);
 }
 
 function realPath(path: string): string {
@@ -69,6 +67,7 @@ function envFileSteps(files: ProjectFiles, names: readonly string[]): readonly s
 /** Null: nothing changes. `more`: further lines of the script that makes the copy. */
 export function withCopy(
   start: Written,
+  project: ProjectFiles,
   edited: readonly (readonly [SettingsFile, readonly string[]])[],
   more: readonly string[],
 ): Written | null {
@@ -82,9 +81,9 @@ export function withCopy(
   for (const [{ path }, edits] of edited) {
     const name = `${path.replace(/^\W+/, "").replaceAll("/", "-")}.sed`;
     append(name, edits, `# for the copy of ${path}\n`);
-    append(SCRIPT, editingSteps(path, name), COPYING);
+    append(SCRIPT, editingSteps(path, name), copyingSteps(project));
   }
-  if (more.length > 0) append(SCRIPT, more, COPYING);
+  if (more.length > 0) append(SCRIPT, more, copyingSteps(project));
   if (JSON.stringify(files) === JSON.stringify(mapIn(start, ["files"]))) return null;
   return { ...start, ...inCopy(start), files };
 }
@@ -97,6 +96,22 @@ export function withoutCopy(start: Written): Written | null {
   const others = Object.entries(files).filter(([name]) => name !== SCRIPT && !name.endsWith(".sed"));
   const plain = JSON.parse(JSON.stringify(steps).replaceAll(ENTERS_COPY, ""));
   return { ...plain, ...(others.length > 0 && { files: Object.fromEntries(others) }) };
+}
+
+/** With -h, no link leads from the copy to a file that an edit would overwrite. The rest of a workspace is linked around it. */
+function copyingSteps(project: ProjectFiles): string {
+  const above = hoistingFolders(project);
+  const copy = join("${files}/copy-$$", pathBelow(project, above));
+  const linksAbove = above.map(
+    (up) =>
+      `ls -A "$project/${up}" | while read -r one; do test -e "${up}/$one" || ln -s "$project/${up}/$one" ${up}; done\n`,
+  );
+  return `project=$PWD
+mkdir -p ${copy} && cd ${copy} || exit 1
+tar -chf - -C "$project" ${LEFT_OUT} . | tar -xf -
+for one in ${LINKED.join(" ")}; do test ! -e "$project/$one" || ln -s "$project/$one" .; done
+(cd "$project"; find . -maxdepth 4 -name node_modules -prune) | while read -r one; do test -e "$one" || ln -s "$project/$one" "$one"; done
+${linksAbove.join("")}`;
 }
 
 function editingSteps(path: string, script: string): readonly string[] {

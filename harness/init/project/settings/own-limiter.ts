@@ -25,7 +25,7 @@ export function withRaisedLimit(start: Written, files: ProjectFiles): Written | 
     );
     return edits.length === 0 ? [] : [[file, edits] as const];
   });
-  return withCopy(start, edited, []);
+  return withCopy(start, files, edited, []);
 }
 
 /** Null: the service runs in no copy, or needs it for more than the limit. */

@@ -10,6 +10,7 @@ import { rateLimitHook } from "../settings/rate-limiters.ts";
 import { isBuildStep, onlyPrints, withoutSecrets } from "./package-scripts.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
 import { usesPrisma, withoutIdleDrivers } from "./used-packages.ts";
+import { installedProgram, programPath, workspaceOf } from "./workspace.ts";
 
 type Scripts = Readonly<Record<string, string>>;
 
@@ -21,7 +22,7 @@ const MANAGERS = [
 ] as const;
 const START_SCRIPTS = ["start:prod", "start", "serve", "dev"];
 /** A command that only runs a file. It names no env file, whose values `start.env` would have to replace. */
-const RUNS_FILE = /^(?!.*env)(node|node_modules\/\.bin\/\S+) /;
+const RUNS_FILE = /^(?!.*env)(node|[./]*node_modules\/\.bin\/\S+) /;
 const MIGRATES = /migrat|db[ :]push/;
 const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
 const WORKER_SCRIPT =
@@ -117,7 +118,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
         ? JSON.stringify(manifest === undefined ? packagesAbove(files) : withoutIdleDrivers(files, packages))
         : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
     urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),
-    local: (line) => localStep(packages, line),
+    local: (line) => localStep(files, packages, line),
   };
 }
 
@@ -127,14 +128,16 @@ function packagesAbove(files: ProjectFiles): readonly string[] {
   return isMap(manifest) && isMap(manifest["dependencies"]) ? Object.keys(manifest["dependencies"]) : [];
 }
 
-/** The lock file of a monorepo is above its packages. */
+/** A workspace installs all its packages at its root. One package may have no folder of dependencies afterwards. */
 function installOf(files: ProjectFiles): string {
-  const [, command] =
-    MANAGERS.find(([lock]) => files.has(lock)) ??
+  const root = workspaceOf(files);
+  const [, found] =
+    MANAGERS.find(([lock]) => files.has(`${root ?? "."}/${lock}`)) ??
     MANAGERS.slice(0, 2).find(([lock]) => files.has(`../../${lock}`)) ??
     [];
-  if (command === undefined) return "npm install --no-package-lock";
-  return isInstalled(command.replace(/ .*/, "")) ? command : `npx --yes ${command}`;
+  const plain = found ?? "npm install --no-package-lock";
+  const command = found === undefined || isInstalled(plain.replace(/ .*/, "")) ? plain : `npx --yes ${plain}`;
+  return root === undefined ? command : `test -d ${root}/node_modules || (cd ${root}; ${command})`;
 }
 
 /** The compiler then writes src/main.ts to dist/src/main.js, unless its settings leave that code out. */
@@ -156,7 +159,7 @@ function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly s
   if (/[|;$`]|(?<!&)&(?!&)|\bcd /.test(script)) return [`npm run ${name}`];
   const steps = script.split("&&").flatMap((step) => {
     const [, other = ""] = /^\s*(?:npm run|pnpm(?: run)?|yarn(?: run)?) ([\w:-]+)\s*$/.exec(step) ?? [];
-    return other in others ? scriptSteps(files, others, packages, other) : localStep(packages, step);
+    return other in others ? scriptSteps(files, others, packages, other) : localStep(files, packages, step);
   });
   // The target file must not hold a secret of the script.
   if (steps.some((step) => withoutSecrets(step) !== step)) return [`npm run ${name}`];
@@ -164,7 +167,7 @@ function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly s
 }
 
 /** Without variables, which would win over those of the target file, and without watching for changes. */
-function localStep(packages: readonly string[], step: string): string {
+function localStep(files: ProjectFiles, packages: readonly string[], step: string): string {
   const plain = step
     .trim()
     .replace(/^(cross-env )?([A-Z_]+=("[^"]*"|\S*) +)*/, "")
@@ -175,8 +178,12 @@ function localStep(packages: readonly string[], step: string): string {
     .replace(/^tsx watch /, "tsx ")
     .replace(/ --watch(?= |$)/, "");
   const [program = ""] = plain.split(" ");
-  const isOfPackage = /^(tsc|nest|sequelize|babel|swc)$/.test(program) || packages.some((one) => one.includes(program));
-  return isOfPackage && !/^(node|npm|npx|cp|rm|sh)$/.test(program) ? `node_modules/.bin/${plain}` : plain;
+  const isOfPackage =
+    /^(tsc|nest|sequelize|babel|swc)$/.test(program) ||
+    packages.some((one) => one.includes(program)) ||
+    (/^\w/.test(program) && installedProgram(files, program) !== undefined);
+  const isLocal = isOfPackage && !/^(node|npm|npx|cp|rm|sh)$/.test(program);
+  return isLocal ? `${programPath(files, program)}${plain.slice(program.length)}` : plain;
 }
 
 function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonly string[]): string | undefined {

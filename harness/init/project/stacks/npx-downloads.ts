@@ -1,6 +1,7 @@
 /** Only `install` reaches the network. So it fetches each program that a later step runs with npx, and the project lacks. */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { chained } from "./stack.ts";
+import { installedProgram } from "./workspace.ts";
 
 const NPX = /\bnpx (?:(?:--yes|-y) )?([@\w][\w@./-]*)/g;
 
@@ -9,7 +10,8 @@ export function withDownloads<Steps extends { readonly install: string | undefin
   { install, ...others }: Steps,
 ): Steps {
   const isListed = (name: string): boolean =>
-    files.has(`node_modules/.bin/${name}`) || new RegExp(`"${name}(-cli)?"\\s*:\\s*"`).test(files.text("package.json"));
+    installedProgram(files, name) !== undefined ||
+    new RegExp(`"${name}(-cli)?"\\s*:\\s*"`).test(files.text("package.json"));
   const missing = new Set<string>();
   const text = JSON.stringify(others).replaceAll(NPX, (all, name: string) => {
     if (isListed(name)) return all;

@@ -2,6 +2,7 @@
 import { isMap, parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { isHarmless, namesSecret, upperName } from "../settings/env-values.ts";
+import { workspaceOf } from "./workspace.ts";
 
 interface Script {
   readonly name: string;
@@ -57,7 +58,8 @@ export function onlyPrints(script: string): boolean {
 
 /** The name of a script that `install` runs, and that may do more than build. */
 export function riskyScriptIn(files: ProjectFiles, install: string): string | undefined {
-  const runs = files.has("node_modules") ? install.replace(/test -d node_modules \|\| [^&]*/, "") : install;
+  const isInstalled = [".", workspaceOf(files) ?? "."].some((folder) => files.has(`${folder}/node_modules`));
+  const runs = isInstalled ? install.replace(/test -d node_modules \|\| [^&]*/, "") : install;
   const riskySteps = ({ text }: Script): readonly string[] =>
     text
       .split(/[;&|]+/)
