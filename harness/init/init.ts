@@ -35,10 +35,11 @@ import { givenWrites } from "./recorded.ts";
 import { repositoryNotes } from "./repository.ts";
 import type { Invocation, Session } from "./session.ts";
 import { confirmStart } from "./start/confirmation.ts";
-import { databaseCheck } from "./start/database-check.ts";
+import { databaseChecks } from "./start/database-check.ts";
 import { checkOrigin, isVacant, withOtherProgram } from "./start/origin.ts";
 import { placeOf } from "./start/place.ts";
-import { type Service, serviceOf } from "./start/project.ts";
+import { serviceOf } from "./start/project.ts";
+import type { Service } from "./start/service.ts";
 import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./summary.ts";
 import { initDeliveries, initFoundWebhooks } from "./webhooks/deliveries.ts";
 
@@ -134,14 +135,14 @@ async function init(words: Arguments, service: Service | null, invocation: Invoc
   if (isAtOrigin && asked.candidates[0]) checkOrigin(given.name, origin, asked.candidates[0].line, options);
   if (service !== null) await confirmStart(given, service, drafted, invocation, partial);
   const project = service?.project ?? { files: new ProjectFiles("."), stack: null };
-  const check = databaseCheck(given, project, options, dialog);
-  const session = { ...invocation, files: project.files, check, isTried };
+  const checkOf = databaseChecks(given, project, options, dialog);
   const attempt = (one: Given, from: Arguments) => {
+    const session = { ...invocation, files: project.files, check: checkOf(one), isTried };
     if (payloads.length > 0) return initDeliveries(one, payloads, route, session);
     const source = { words: from, asked: isAsked && from === words ? asked : null };
     return initRequests(one, { ...source, drafted, notes: [...notes, ...(one.notes ?? [])] }, session);
   };
-  if (service !== null) return withSecondSource(given, words, service, session, attempt);
+  if (service !== null) return withSecondSource(given, words, service, invocation, attempt);
   return attempt(given, words).catch((error: unknown) => {
     throw isAtOrigin ? withOtherProgram(error, origin) : error;
   });

@@ -1,8 +1,10 @@
 /** The options of `init`, and what they say about the service and its database. */
 import { type Command, Option } from "commander";
+import { msWithUnit } from "../core/duration.ts";
 import { Failure } from "../core/fail.ts";
 import { type Backend, EMBEDDED } from "../environment/backend.ts";
 import { keepSecret } from "../model/target/secrets.ts";
+import { start } from "../model/target/target-start.ts";
 import { SQL_SCHEMES, storeAt } from "../stores/list.ts";
 import { withEnvironment } from "../target-file/environment-values.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
@@ -30,6 +32,7 @@ export interface InitOptions {
   readonly recordedHost?: string;
   readonly ci?: boolean;
   readonly ready?: string;
+  readonly readyTimeout?: string;
   readonly env?: readonly string[];
   readonly url?: readonly string[];
   readonly database?: string;
@@ -71,13 +74,20 @@ export function addInitOptions(command: Command): Command {
     .option("--record-variable <name>", "the variable from which your test reads the URL, such as BASE_URL")
     .option("--operations", "write operations instead of a journey, such as for a contract")
     .option("--recorded-host <host>", "the host of your service in a file with traffic (default: the likeliest)")
-    .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set (default: from the project)")
+    .option(
+      "--start <command>",
+      "how to start the service; PORT and DATABASE_URL are set, and the other steps that init finds stay (default: from the project)",
+    )
     .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
     .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
     .option("--migrate <command>", "the migration, which runs once before the service starts")
     .option("--prepare <command>", "what to run in each environment, after the migration")
     .option("--worker <command>", "a process that runs beside the service (repeatable)", collect)
     .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
+    .option(
+      "--ready-timeout <time>",
+      "how long a start may take, such as 5m; one that makes progress gets more (default: 2m)",
+    )
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
     .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)
     .option(
@@ -131,6 +141,17 @@ export function checkInitOptions(options: InitOptions): void {
     );
   if (options.keyHeader !== undefined && options.keyField !== undefined)
     throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
+}
+
+/** `--ready-timeout`, as `start.readyMs`. */
+export function readyMsOf({ readyTimeout }: InitOptions): number | undefined {
+  if (readyTimeout === undefined) return undefined;
+  const parsed = start.shape.readyMs.safeParse(msWithUnit(readyTimeout));
+  if (parsed.success) return parsed.data;
+  throw new Failure(
+    "usage",
+    `--ready-timeout: found ${readyTimeout || "nothing"}, expected a time from 100ms to 10m, such as 5m`,
+  );
 }
 
 /** `--database`, with the value of `${env:NAME}`. */

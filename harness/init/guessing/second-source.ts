@@ -13,7 +13,7 @@ import { givenWrites } from "../recorded.ts";
 import { causesOf } from "../recovery/lead.ts";
 import { withObservation } from "../recovery/observation.ts";
 import type { Invocation } from "../session.ts";
-import type { Service } from "../start/project.ts";
+import type { Service } from "../start/service.ts";
 
 interface Source {
   readonly title: string;
@@ -44,7 +44,11 @@ export async function withSecondSource<Result>(
     );
   } catch (error) {
     const failure = asFailure(error);
-    const base = starts.get(failure) ?? first;
+    // The message may have got the first error added.
+    const base =
+      causesOf(failure)
+        .map((one) => starts.get(one))
+        .find(Boolean) ?? first;
     // The second source may sign up a user, who is better than a token that `init` has made up.
     const { authorization, ...headers } = base.headers ?? {};
     const source = secondSource(failure, words, options, authorization !== undefined);

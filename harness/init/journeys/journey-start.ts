@@ -5,9 +5,9 @@ import type { Given } from "../proposal/proposal.ts";
 import { withObservation } from "../recovery/observation.ts";
 import type { Invocation } from "../session.ts";
 import { confirmStart } from "../start/confirmation.ts";
-import { databaseCheck } from "../start/database-check.ts";
+import { databaseChecks } from "../start/database-check.ts";
 import { placeOf } from "../start/place.ts";
-import type { Service } from "../start/project.ts";
+import type { Service } from "../start/service.ts";
 import type { Summary } from "../summary.ts";
 import { forJourneys } from "./journey-variables.ts";
 import { initJourneys } from "./journeys.ts";
@@ -30,9 +30,9 @@ export async function withJourneys(
   const drafted = { candidates: [], caller: given.caller, origin: null, notes: service.notes };
   if (problem !== undefined) throw await output.failure(new Failure("usage", problem), given, drafted);
   await confirmStart(given, service, drafted, invocation, partial);
-  const check = databaseCheck(given, service.project, options, dialog);
-  const session = { ...invocation, files: service.project.files, check, isTried: true };
+  const checkOf = databaseChecks(given, service.project, options, dialog);
   const attempt = async (one: Given): Promise<Summary | string> => {
+    const session = { ...invocation, files: service.project.files, check: checkOf(one), isTried: true };
     const notes = [...service.notes, ...(one.notes ?? [])];
     if (traffic === null || !(isByHand(options) || traffic.saved.requests.length > 0))
       return initJourneys(one, notes, session);

@@ -6,11 +6,12 @@ import type { Failure } from "../../core/fail.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
+import { optionalAddresses } from "../project/settings/optional-features.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { causesOf, changed, type Lead } from "../recovery/lead.ts";
-import type { Service } from "../start/project.ts";
+import type { Service } from "../start/service.ts";
 import { FailedTest } from "./test-run.ts";
 
 const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
@@ -30,17 +31,23 @@ export function forJourneys(service: Service, options: InitOptions): Service {
   const withheld = variables.filter((one) =>
     isCopied(one) ? SWITCH_VALUE.test(one.value) : isTest && isNeedless(one, reads),
   );
-  return { ...service, variables: variables.filter((one) => !withheld.includes(one)), withheld };
+  return {
+    ...service,
+    variables: variables.filter((one) => !withheld.includes(one)),
+    withheld: [...(service.withheld ?? []), ...withheld],
+    ...(service.plain && { plain: forJourneys(service.plain, options) }),
+  };
 }
 
-/** `--start` says how the service starts, and not whom it calls. */
-function providersOf({ project, variables }: Service, reads: readonly Read[], options: InitOptions) {
-  if (options.start === undefined) return [];
+/** `--start` says how the service starts, and not whom it calls. This is for a project whose start `init` has not found. */
+function providersOf({ project, variables, plain }: Service, reads: readonly Read[], options: InitOptions) {
+  if (options.start === undefined || plain !== undefined) return [];
   const all = variablesFor(reads, [], project.stack ?? { libraries: "" }, false).filter(
     ({ name, value }) => value.includes("${dependency.") && !variables.some((one) => one.name === name),
   );
   const named = (options.dependency ?? []).map((line) => `\${dependency.${line.replace(/=.*/s, "")}}`);
-  return all.filter(({ value }) => all.length <= PROVIDERS_MAX || named.includes(value));
+  const optional = optionalAddresses(all, reads, [], project.files);
+  return all.filter((one) => (all.length <= PROVIDERS_MAX && !optional.includes(one)) || named.includes(one.value));
 }
 
 function isNeedless(variable: Variable, reads: readonly Read[]): boolean {

@@ -12,6 +12,7 @@ import { sqlMigration, sqlSeed } from "./databases/sql-files.ts";
 import { processesOf } from "./processes.ts";
 import { type Assignment, envAssignments } from "./settings/env-files.ts";
 import { isHarmless, upperName } from "./settings/env-values.ts";
+import { optionalAddresses } from "./settings/optional-features.ts";
 import { withEmptyOutsideKeys } from "./settings/outside-keys.ts";
 import { readVariables } from "./settings/read-variables.ts";
 import { hasStripeKey, type Variable, variablesFor } from "./settings/variables.ts";
@@ -34,6 +35,8 @@ export interface ProjectStart {
   /** Keys of `start`, without `env`. */
   readonly steps: Readonly<Record<string, unknown>>;
   readonly variables: readonly Variable[];
+  /** Each would switch a feature on, so the file does not get them. */
+  readonly optional?: readonly Variable[];
   readonly usesStripe: boolean;
   /** The lines of its env files whose values must appear in no output. */
   readonly hidden: readonly Assignment[];
@@ -87,12 +90,13 @@ function procfileStack(files: ProjectFiles): Stack | null {
   return { title: "a Procfile", command: onFreePort(web), libraries: "" };
 }
 
-/** `envFiles`: paths that the user gave. `given`: the names of the variables that the user has set. */
+/** `envFiles`: paths that the user gave. `given`: the names of the variables that the user has set. `ownCommand`: from `--start`. */
 export function startOf(
   { files }: Project,
   stack: Stack,
   envFiles: readonly string[],
   given: readonly string[] = [],
+  ownCommand?: string,
 ): ProjectStart {
   const processes = processesOf(files);
   const local = stack.local ?? ((command: string) => command);
@@ -111,18 +115,25 @@ export function startOf(
   const data = stack.seed ?? sqlSeed(files, sqlKindOf(stack.libraries), schema);
   const [prepare, seed] = isLate ? [undefined, chained(schema, data)] : [data, undefined];
   const migrate = chained(stack.preparation, !isLate && schema);
-  const commands = withScripts(files, [stack.command, migrate, prepare, seed, ...workers.flat()].join("\n"));
+  const commands = withScripts(
+    files,
+    [ownCommand ?? stack.command, migrate, prepare, seed, ...workers.flat()].join("\n"),
+  );
   const assignments = [
     ...envAssignments(files, pathsFrom(files, envFiles), commands),
     ...processes.assignments,
     ...springAssignments(files),
   ];
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
-  const found = variablesFor(readVariables(files), assignments, { ...stack, hasMongo }, loads);
+  const reads = readVariables(files);
+  const all = variablesFor(reads, assignments, { ...stack, hasMongo }, loads);
+  const optional = optionalAddresses(all, reads, assignments, files);
+  const found = all.filter((one) => !optional.includes(one));
   const ports = portChanges(files, stack, withValues(stack.env, found));
   const variables = withValues(ports.env, withEmptyOutsideKeys(found, files, stack.libraries));
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
-  const copy = isLed ? null : scratchCopy(files, stack.install);
+  // The paths in the user's command start at the project's folder.
+  const copy = isLed || ownCommand !== undefined ? null : scratchCopy(files, stack.install);
   const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
   const kafka = ofKafka && kafkaBroker(files);
   const running = (command = "") => chained(kafka?.started, copy?.entering, `exec ${command}`);
@@ -139,16 +150,18 @@ export function startOf(
     migrate: chained(copy?.making, migrate),
     prepare: prepare && chained(copy?.entering, prepare),
     seed: chained(kafka?.joined, seed && copy?.entering, seed),
-    command: running(stack.command),
+    command: ownCommand === undefined ? running(stack.command) : undefined,
     beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
   });
   return {
     steps: {
       ...steps,
+      ...(ownCommand !== undefined && { command: chained(kafka?.started, ownCommand) }),
       install: withoutStores(steps.install, variables, files),
       files: kafka || mongod?.files ? { ...ports.files, ...kafka?.files, ...mongod?.files } : ports.files,
     },
     variables,
+    optional,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
     hidden: hiddenIn(assignments),
     problem: ofKafka && !kafka ? missingKafka(ofKafka) : mongo && missingMongo(mongo),

@@ -82,7 +82,13 @@ function targetOf(given: Given, requests: Written): DescribedTarget {
     ...Object.fromEntries(Object.entries(own).filter(([one]) => USED_KEYS.includes(one))),
     name,
     ...place,
-    ...(given.isInstalled && { start: { ...mapIn(place, ["start"]), install: undefined } }),
+    ...((given.isInstalled || given.shortReadyMs) && {
+      start: {
+        ...mapIn(place, ["start"]),
+        ...(given.isInstalled && { install: undefined }),
+        ...(given.shortReadyMs && { readyMs: given.shortReadyMs }),
+      },
+    }),
     ...requests,
   };
   return parseTarget(written, directory, (mistakes) => {

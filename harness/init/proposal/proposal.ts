@@ -123,6 +123,10 @@ export interface Given {
   readonly keyNames?: readonly string[];
   /** An earlier start has run `start.install`. */
   readonly isInstalled?: boolean;
+  /** An earlier start has used up its time, so this one gets less. The file keeps the full time. */
+  readonly shortReadyMs?: number;
+  /** With `--start`: what the options alone say, without the steps and variables that were found. */
+  readonly plain?: Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven">;
   /** What the user has to know about `place`. */
   readonly notes?: readonly string[];
   /** What `init` did about calls for which a mock had no route, by names such as `GET /rates at carrier`. */

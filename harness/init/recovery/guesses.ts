@@ -16,8 +16,8 @@ import { isShownAddress, type Variable } from "../project/settings/variables.ts"
 import { sqlKindOf } from "../project/stacks/stack.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
-import type { Service } from "../start/project.ts";
 import { blockNotes } from "../start/sandbox.ts";
+import type { Service } from "../start/service.ts";
 import { type Change, mayLackTable, outputOf } from "./lead.ts";
 
 export interface Retraction extends Change {
@@ -32,17 +32,17 @@ const STEPS = [
 ] as const;
 const ERROR_CHARACTERS_MAX = 200;
 const NO_FILE = /cannot find module|no such file|ERR_UNSUPPORTED_DIR_IMPORT/i;
-const COMPILER = /(?<=^|&& )(?:npx |node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
+const COMPILER = /(?<=^|&& )(?:npx |[./]*node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
 const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma generate)?/;
 
 export function retractions(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   if (failure.step === "install" && !isProposed(given, ["install"], service.steps["install"])) return [];
   const finders =
     failure.step === "install"
-      ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
+      ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild, withoutInstall]
       : unseenDatabaseOf(failure)?.isRunning
         ? [withSqlFiles]
-        : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
+        : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOwnMigration, withOtherCommands];
   return finders.flatMap((find) => find(failure, given, service));
 }
 
@@ -161,6 +161,27 @@ function withoutBuild(_: Failure, given: Given, service: Service): readonly Retr
   return otherCommands(unbuilt, service, "the build failed")
     .filter(({ command }) => /\.[cm]?ts\b/.test(command))
     .map((one) => ({ ...one, subject: "install" }));
+}
+
+/** The user's own command may need nothing of it. */
+function withoutInstall(failure: Failure, given: Given, { plain }: Service): readonly Retraction[] {
+  if (plain === undefined) return [];
+  const { install, ...start } = mapIn(given.place, ["start"]);
+  const note = `\`${install}\` failed, so the file has no start.install. Check that the command runs your current code${errorIn(failure)}`;
+  return [{ subject: "install", title: "without start.install", given: noted(given, start, note) }];
+}
+
+/** The user's own command may create the tables too. */
+function withOwnMigration(failure: Failure, given: Given, { steps, plain }: Service): readonly Retraction[] {
+  const isTwice = failure.service?.replica === 0 && /already exists/i.test(outputOf(failure));
+  if (plain === undefined || !isTwice || !isProposed(given, ["migrate"], steps["migrate"])) return [];
+  const { migrate: _, prepare, ...rest } = mapIn(given.place, ["start"]);
+  // Without a migration, the tables exist only after the service has started.
+  const data = prepare !== undefined && {
+    [isProposed(given, ["prepare"], steps["prepare"]) ? "seed" : "prepare"]: prepare,
+  };
+  const note = "the command creates the tables by itself, so the file has no start.migrate";
+  return [{ subject: "migrate", title: "without the migration", given: noted(given, { ...data, ...rest }, note) }];
 }
 
 /** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */

@@ -2,7 +2,7 @@
 import type { Failure, LikelyFix } from "../../core/fail.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
-import type { Service } from "../start/project.ts";
+import type { Service } from "../start/service.ts";
 import { isProposed } from "./guesses.ts";
 import { type Change, type Lead, outputOf, withVariables } from "./lead.ts";
 

@@ -1,5 +1,6 @@
 /** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
 import { readFile } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
 import { asFailure, Failure, isUnauthorized } from "../../core/fail.ts";
 import { distinct, type Sample } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
@@ -13,8 +14,10 @@ import { STRIPE_BY_HOST } from "../project/dependencies.ts";
 import { hasStripeKey } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
-import type { Service } from "../start/project.ts";
+import { READY_MS } from "../start/place.ts";
+import type { Service } from "../start/service.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";
+import { afterFirstError, errorLine, isSameError, isSetback } from "./first-error.ts";
 import { namesVariable, retractions } from "./guesses.ts";
 import { type Change, causesOf, changed, type Lead, outputOf, withVariables } from "./lead.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
@@ -24,6 +27,9 @@ import { secretLeads } from "./secrets.ts";
 /** Each is a start of the service. */
 const TRIES_MAX = 16;
 const PORT = "port";
+
+/** The usual time for a start. One that makes progress gets more. */
+const SHORT_READY_MS = 20_000;
 
 /**
  * `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it.
@@ -36,12 +42,54 @@ export async function withObservation<Result>(
   attempt: (given: Given) => Promise<Result>,
   recorded: () => readonly Sample[],
 ): Promise<Result> {
+  let wasLate = false;
+  const timed = (given: Given): Promise<Result> => {
+    const isShort =
+      wasLate && valueIn(given.place, ["start", "readyMs"]) === READY_MS && !valueIn(given.own, ["start", "readyMs"]);
+    return attempt(isShort ? { ...given, shortReadyMs: SHORT_READY_MS } : given).catch((error: unknown) => {
+      wasLate ||= isLate(error);
+      throw error;
+    });
+  };
+  const failure = await withChanges(first, service, output, timed, recorded).then((result) => ({ result }), asFailure);
+  if (!(failure instanceof Failure)) return failure.result;
+  const { plain, ...rest } = first;
+  if (failure.code === "usage" && failure.refusal === undefined) throw failure;
+  if (plain === undefined || service.plain === undefined || isDeepStrictEqual(plain.place, first.place)) throw failure;
+  const draft = await readFile(output.path, "utf8").catch(() => "");
+  process.stderr.write(`that failed, so init tries only your options, without the steps and variables that it found\n`);
+  const notes = ["the service failed with the steps and variables that init found, so the file has only your options"];
+  return withChanges({ ...rest, ...plain, notes }, service.plain, output, timed, recorded).catch(async (error) => {
+    if (error instanceof Failure && draft !== "") await output.save(draft);
+    throw error instanceof Failure ? failure : error;
+  });
+}
+
+interface Open {
+  readonly failure: Failure;
+  readonly draft: string;
+  readonly base: Given;
+  /** The titles of the changes that `base` has. */
+  readonly kept: readonly string[];
+  readonly left: (Change & { lead: Lead })[];
+}
+
+async function withChanges<Result>(
+  first: Given,
+  service: Service,
+  output: Output,
+  attempt: (given: Given) => Promise<Result>,
+  recorded: () => readonly Sample[],
+): Promise<Result> {
   let given = first;
-  let open: { failure: Failure; draft: string; base: Given; left: (Change & { lead: Lead })[] } | undefined;
+  let firstFailure: Failure | undefined;
+  let open: Open | undefined;
   let tried: Lead | undefined;
+  let titles: readonly string[] = [];
   for (let tries = 1; ; tries += 1) {
     const failure = await attempt(given).then((result) => ({ result }), asFailure);
     if (!(failure instanceof Failure)) return failure.result;
+    firstFailure ??= failure;
     const leads = [
       ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
@@ -51,26 +99,40 @@ export async function withObservation<Result>(
       ...lastLeads(failure, given, service),
     ];
     const isSolved = !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);
-    if (open === undefined || isSolved) {
+    const isLateAgain =
+      open !== undefined && isLate(failure) && isLate(open.failure) && isSameError(failure, open.failure);
+    if (open === undefined || (isSolved && !isLateAgain && !isSetback(open.failure, failure))) {
       const draft = await readFile(output.path, "utf8").catch(() => "");
       const left = leads.flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })));
-      open = { failure, draft, base: given, left: distinct(left, (one) => [one.given.place, one.given.headers]) };
+      open = {
+        failure,
+        draft,
+        base: given,
+        kept: titles,
+        left: distinct(left, (one) => [one.given.place, one.given.headers]),
+      };
     }
     const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
     const next = proven
       ? { ...changed(open.base, proven.title, proven.start, "moves the port"), lead: tried }
       : open.left.shift();
-    if (next === undefined || tries === TRIES_MAX) {
+    if (next === undefined || tries === TRIES_MAX || isLateAgain) {
       if (open.draft !== "") await output.save(open.draft);
-      throw open.failure;
+      throw afterFirstError(firstFailure, open.failure, open.kept);
     }
     tried = next.lead;
+    titles = [...open.kept, next.title];
+    if (failure === open.failure && failure.log !== undefined) process.stderr.write(`${errorLine(failure)}\n`);
     process.stderr.write(
       `${tried?.subject === PORT ? "the service does not listen on its ${port}" : (tried?.why ?? "that failed")}, so init tries ${next.title}\n`,
     );
     const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
     given = { ...next.given, isInstalled: new Set(installs).size === 1 };
   }
+}
+
+function isLate(error: unknown): boolean {
+  return causesOf(error).some(({ service }) => service?.isLate);
 }
 
 function leadOf(failure: Failure, given: Given, service: Service, recorded: readonly Sample[]): Lead | null {

@@ -10,7 +10,7 @@ import { withoutRaisedLimit } from "../project/settings/own-limiter.ts";
 import { withStoresInBuild } from "../project/stacks/go-overlay.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
-import type { Service } from "../start/project.ts";
+import type { Service } from "../start/service.ts";
 import { isProposed, noted, otherCommands } from "./guesses.ts";
 import { type Change, causesOf, changed, type Lead, mayLackTable, outputOf } from "./lead.ts";
 import { namedFixLeads } from "./named-fix.ts";

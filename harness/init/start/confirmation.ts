@@ -10,7 +10,7 @@ import type { Given } from "../proposal/proposal.ts";
 import type { Invocation } from "../session.ts";
 import { checkAddresses } from "./address-check.ts";
 import { planText } from "./plan.ts";
-import type { Service } from "./project.ts";
+import type { Service } from "./service.ts";
 
 const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init again, and answer y";
 /** A shorter word or number also occurs by chance, and its place would give it away. */

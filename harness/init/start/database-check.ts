@@ -60,13 +60,20 @@ export function unseenDatabaseOf(failure: Failure): UnseenDatabase | undefined {
   return causesOf(failure).find((one) => one instanceof UnseenDatabase);
 }
 
-/** For all starts of one `init`. It passes at once after it has passed once. */
-export function databaseCheck(
-  given: Given,
-  { files, stack }: Project,
+/** Returns the check for each start of one `init`. A start with only the user's options has other stores and steps. */
+export function databaseChecks(
+  first: Given,
+  project: Project,
   options: InitOptions,
   dialog: Dialog,
-): DatabaseCheck {
+): (given: Given) => DatabaseCheck {
+  const check = databaseCheck(first, project, options, dialog);
+  const ofPlain = first.plain ? databaseCheck({ ...first, ...first.plain }, project, options, dialog) : check;
+  return (given) => (given.plain ? check : ofPlain);
+}
+
+/** It passes at once after it has passed once. */
+function databaseCheck(given: Given, { files, stack }: Project, options: InitOptions, dialog: Dialog): DatabaseCheck {
   const { isPostgresAssumed = false } = given;
   const hasSqlDriver = sqlKindOf(stack?.libraries ?? "") !== null;
   const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);

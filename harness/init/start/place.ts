@@ -7,17 +7,17 @@ import type { Written } from "../../detect/sample.ts";
 import { SQL_STORES } from "../../stores/list.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { ASSUMED_POSTGRES, hasAssumedPostgres } from "../draft-marks.ts";
-import type { InitOptions } from "../options.ts";
+import { type InitOptions, readyMsOf } from "../options.ts";
 import type { PartialFile } from "../partial.ts";
 import { dependenciesIn, GUESSED_BODY, STRIPE_BY_HOST, standInFor } from "../project/dependencies.ts";
 import { peerDocument } from "../project/peer-documents.ts";
 import { withRaisedLimit } from "../project/settings/own-limiter.ts";
 import type { Given } from "../proposal/proposal.ts";
-import type { Service } from "./project.ts";
 import { allowedIn, openingNote, sandboxOf } from "./sandbox.ts";
+import type { Service } from "./service.ts";
 
 /** Real applications on a busy machine need more than the default. A replica that ends is noticed at once. */
-const READY_MS = 120_000;
+export const READY_MS = 120_000;
 const NPM_NOTIFIER = "npm_config_update_notifier";
 const REASONS = {
   [`start/env/${NPM_NOTIFIER}`]: "or the sandbox would block npm's search for updates",
@@ -38,7 +38,7 @@ const PARTLY_OPEN = "commands can reach these. Only install can reach your other
 const RAISES_LIMIT = "raises the rate limit in a copy, because a run sends many requests";
 
 export interface Place
-  extends Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven"> {
+  extends Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven" | "plain"> {
   /** Why the service must not start. */
   readonly problem?: string | undefined;
 }
@@ -56,12 +56,18 @@ export function placeOf(
     throw new Failure("usage", "found both a start command and URLs of a running service, expected one of them");
   if (options.url !== undefined && urls !== undefined)
     throw new Failure("usage", `found --url, and \`urls\` in ${partial?.path}, expected one of them`);
-  if (service !== null) return started(options, partial, service, output);
-  const idle = (["migrate", "prepare", "worker", "ready", "env", "envFile", "dependency", "allow"] as const).find(
-    (name) => options[name],
-  );
+  if (service !== null) {
+    const plain = service.plain && started(options, partial, service.plain, output);
+    return { ...started(options, partial, service, output), ...(plain && { plain }) };
+  }
+  const idle = (
+    ["migrate", "prepare", "worker", "ready", "readyTimeout", "env", "envFile", "dependency", "allow"] as const
+  ).find((name) => options[name]);
   if (idle !== undefined)
-    throw new Failure("usage", `found --${idle.replace("F", "-f")} without --start, expected --start too`);
+    throw new Failure(
+      "usage",
+      `found --${idle.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)} without --start, expected --start too`,
+    );
   const given = options.url ?? urls ?? (origin === null ? null : [origin]);
   return given === null ? null : { place: { urls: given } };
 }
@@ -74,7 +80,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
   const steps = {
     ...defined({ directory: directoryOf(partial, service, output), ...service.steps }),
     ...own,
-    ...defined({ migrate, prepare, command, ready }),
+    ...defined({ migrate, prepare, command: service.plain ? undefined : command, ready }),
     ...(workers.length > 0 && { beside }),
   };
   const given = { ...mapIn(partial?.value, ["start", "env"]), ...Object.fromEntries(pairsOf("env", options.env)) };
@@ -95,9 +101,9 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     ...steps,
     ...(isProcess && { sandbox: sandboxOf(options, own["sandbox"]) }),
     ...(Object.keys(env).length > 0 && { env }),
-    readyMs: own["readyMs"] ?? READY_MS,
+    readyMs: readyMsOf(options) ?? own["readyMs"] ?? READY_MS,
   };
-  const isFound = isProcess && service.title !== undefined;
+  const isFound = isProcess && (service.title ?? service.plain) !== undefined;
   const raised = isFound ? withRaisedLimit(plain, service.project.files) : null;
   const start = raised ?? plain;
   const ofLimit = Object.keys(mapIn(raised, ["files"])).filter((name) => name.endsWith(".sed"));

@@ -9,7 +9,8 @@ import type { InitOptions } from "../options.ts";
 import { scriptsRunBy, withoutSecrets } from "../project/stacks/package-scripts.ts";
 import { placeLines } from "../proposal/place-lines.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { type Service, textsIn } from "./project.ts";
+import { textsIn } from "./project.ts";
+import type { Service } from "./service.ts";
 
 /** Such as `${redis}`, which holds no secret. */
 const ONLY_PLACEHOLDERS = /^(\$\{[\w.-]+(:\w+)?\})+$/;

@@ -3,6 +3,7 @@
 import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { namesIn } from "../../core/placeholder.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { engine } from "../../environment/containers/testcontainers.ts";
@@ -27,18 +28,8 @@ import { hasStripeKey, type Variable, variablesFor } from "../project/settings/v
 import { sqlKindOf } from "../project/stacks/stack.ts";
 import { byRoutes } from "../recorded.ts";
 import { proposeCompose } from "./compose.ts";
-
-export interface Service extends ProjectStart {
-  readonly project: Project;
-  /** What was found, such as `FastAPI with Alembic`. Undefined: the user said how the service starts. */
-  readonly title?: string;
-  /** The form of `DATABASE_URL` that its driver needs. */
-  readonly databaseUrl?: string | undefined;
-  /** Guesses that a file with journeys gets only if the service fails without them. */
-  readonly withheld?: readonly Variable[];
-  readonly workers: readonly string[];
-  readonly notes: readonly string[];
-}
+import { withFoundStart } from "./given-command.ts";
+import type { Service } from "./service.ts";
 
 /** Null: `init` starts no service. `maySearch`: nothing that the user gave names one. `output`: the file to write. */
 export async function serviceOf(
@@ -53,7 +44,10 @@ export async function serviceOf(
   if (missing !== undefined) throw new Failure("usage", `--env-file: found no file ${missing}`);
   if (options.compose !== undefined) return composed(options.compose, options, output);
   const own = partial?.value["start"] === undefined ? null : mapIn(partial.value, ["start"]);
-  if (own === null && options.start === undefined) return maySearch ? found(options, output, writes) : null;
+  if (own === null && options.start === undefined) {
+    const service = maySearch ? await found(options, output, writes) : null;
+    return service && withChosenFeatures(service, options);
+  }
   const project = projectAt(partial && own ? resolve(dirname(partial.path), String(own["directory"] ?? ".")) : ".");
   const { env: _, ...steps } = own ?? {};
   const commands = [options.start, options.migrate, options.prepare, ...(options.worker ?? []), ...textsIn(steps)].join(
@@ -65,7 +59,7 @@ export async function serviceOf(
   const ofRedis = own === null ? redisVariables(project, guard, options) : [];
   const { variables } =
     stack === null ? { variables: [...guard.variables, ...ofRedis] } : startOf(project, stack, envFiles);
-  return {
+  const plain = {
     ...guard,
     variables,
     project,
@@ -73,6 +67,21 @@ export async function serviceOf(
     workers: [],
     notes: [],
   };
+  if (own !== null || options.start === undefined) return plain;
+  return withChosenFeatures(withFoundStart(plain, options.start, options), options);
+}
+
+/** An optional feature stays off, unless `--dependency` names it or the service fails without it. */
+function withChosenFeatures(service: Service, { dependency = [], env = [] }: InitOptions): Service {
+  const optional = (service.optional ?? []).filter(({ name }) => !env.some((line) => line.startsWith(`${name}=`)));
+  const named = dependency.map((line) => line.replace(/=.*/s, ""));
+  const chosen = optional.filter(({ value }) => namesIn(value).some((one) => named.includes(one.split(".")[1] ?? "")));
+  const withheld = optional.filter((one) => !chosen.includes(one));
+  const [first] = withheld;
+  const variables = [...service.variables, ...chosen];
+  if (first === undefined) return { ...service, variables };
+  const note = `the code works without ${withheld.map(({ name }) => name).join(", ")}, so init sets no value unless the service fails. To test such a feature, add --env '${first.name}=${first.value}'`;
+  return { ...service, variables, withheld, notes: [...service.notes, note] };
 }
 
 /** A client of Redis waits for its usual server without an end, and says little. */

@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { projectAt, startOf } from "../project.ts";
+
+const MANIFESTS = {
+  "server.js": { "package.json": '{ "dependencies": { "express": "5" } }' },
+  "main.py": { "requirements.txt": "fastapi" },
+  "main.go": { "go.mod": "module shop" },
+};
+const HEADS = {
+  "server.js": "",
+  "main.py": "app = FastAPI()\n",
+  "main.go": "package main\nfunc main() { http.ListenAndServe() }\n",
+};
+
+test.each<[boolean, keyof typeof MANIFESTS, string, string?]>([
+  [false, "server.js", "if (process.env.HOOK_URL) await fetch(process.env.HOOK_URL);"],
+  [false, "server.js", "const url = process.env.HOOK_URL;\nif (!url) return;", "HOOK_URL="],
+  [false, "server.js", 'const url = process.env.HOOK_URL ?? "";', "HOOK_URL="],
+  [false, "main.py", 'hook = os.getenv("HOOK_URL")\nif hook:\n    post(hook)'],
+  [false, "main.go", 'c := Config{HookURL: os.Getenv("HOOK_URL")}\nif c.HookURL != "" {\n send()\n}'],
+  [true, "server.js", "await fetch(process.env.HOOK_URL);", "HOOK_URL="],
+  [true, "server.js", 'const url = process.env.HOOK_URL ?? "";\nif (!url) {\n throw new Error("no");\n}', "HOOK_URL="],
+  [true, "server.js", "if (process.env.HOOK_URL) send();", "HOOK_URL=http://localhost:9000"],
+  [true, "main.go", 'url := os.Getenv("HOOK_URL")\nif url == "" {\n log.Fatal("no")\n}'],
+])(
+  "an address gets a mock only if the project needs or sets it: %s for %s with %j",
+  async (isSet, path, code, sample = "") => {
+    const project = projectAt(
+      await temporaryFiles({ ...MANIFESTS[path], [path]: HEADS[path] + code, ".env.example": sample }),
+    );
+    const { variables = [] } = project.stack ? startOf(project, project.stack, []) : expect.unreachable();
+    expect(variables.some(({ name }) => name === "HOOK_URL")).toBe(isSet);
+  },
+);

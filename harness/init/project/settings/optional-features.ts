@@ -1,0 +1,52 @@
+/**
+ * A feature that only works if its address is set is off by default. A mock would switch it on, and the run would test
+ * calls that the team's service may never make.
+ */
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { Assignment } from "./env-files.ts";
+import { NO_HOST } from "./env-values.ts";
+import type { Read } from "./read-variables.ts";
+import type { Variable } from "./variables.ts";
+
+/** The lines after a test for a missing value say whether the service can do without it. */
+const LINES_AFTER = 2;
+const DEMANDS =
+  /\b(throw|raise|panic|exit|abort|Fatal\w*|Errorf|errors\.New|status\(5\d\d)\b|required|missing|must be/i;
+const ADDRESS_NAME = /(UR[LI]|ENDPOINT|HOST(NAME)?|SERVERS?|BASE|DSN)$/i;
+
+/** The addresses among `variables` that have no value in the project, and that its code can do without. */
+export function optionalAddresses(
+  variables: readonly Variable[],
+  reads: readonly Read[],
+  assignments: readonly Assignment[],
+  files: ProjectFiles,
+): readonly Variable[] {
+  return variables.filter(({ name, value }) => {
+    const isMocked = /\$\{dependency\.(?!stripe\b)/.test(value) || value.includes(NO_HOST);
+    const { fallback } = reads.find((one) => one.name === name) ?? {};
+    const hasValue = fallback || process.env[name] || assignments.some((one) => one.name === name && one.value !== "");
+    if (!isMocked || !ADDRESS_NAME.test(name) || hasValue) return false;
+    const tests = testsOf(name, files);
+    return (fallback !== undefined || tests.length > 0) && !tests.includes("demands");
+  });
+}
+
+/** What the code does where it tests whether the variable, or a name that holds it, has a value. */
+function testsOf(name: string, { sources }: ProjectFiles): readonly ("skips" | "demands")[] {
+  const ofSetting = name.replaceAll(/[\W_]/g, "_?");
+  const holder = new RegExp(`(\\w+)(?:: *[\\w |?]+)? *(?::=|=|:) *[^=\\n]*\\b${ofSetting}\\b`, "g");
+  const mention = new RegExp(`\\b${ofSetting}\\b`, "i");
+  return sources.flatMap(({ text }) => {
+    if (!mention.test(text)) return [];
+    const holders = [...text.matchAll(holder)].map(([, one]) => one);
+    const value = `[\\w.?[("']*\\b(?:${[ofSetting, ...holders].join("|")})\\b["'\\])]*`;
+    const isSet = new RegExp(`(?:\\bif[ (]+|&& |\\band )${value} *(?:[):{]|&&|and |!==? *["']{2}|is not None)`, "i");
+    const isUnset = new RegExp(`\\bif\\b.*(?:(?:!|not )${value}|${value} *(?:===? *["']{2}|is None))`, "i");
+    const lines = text.split("\n");
+    return lines.flatMap((line, index) => {
+      if (!isUnset.test(line)) return isSet.test(line) ? "skips" : [];
+      const branch = /[{:)]\s*$/.test(line) ? lines.slice(index, index + 1 + LINES_AFTER).join("\n") : line;
+      return DEMANDS.test(branch) ? "demands" : "skips";
+    });
+  });
+}

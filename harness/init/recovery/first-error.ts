@@ -1,0 +1,38 @@
+/** A change of `init` can fail in a new way. The user still has to see the error that the service had without it. */
+import { escaped } from "../../core/escaped.ts";
+import { Failure } from "../../core/fail.ts";
+import { mainErrorIn, shapeOf } from "../../environment/process/log-errors.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+
+const LINE_CHARACTERS_MAX = 400;
+/** The shell has not found the program, or may not run it. */
+const CANNOT_RUN = [126, 127];
+
+/** What has failed and its error, on one line. */
+export function errorLine({ headline, log = "" }: Failure): string {
+  const error = mainErrorIn(log);
+  const what = headline.replace(/; its last lines:$/, "");
+  const parts = error === undefined || what.includes(error) ? [what] : [what, error];
+  return escaped(parts.map((part) => withoutEnvironment(part).slice(0, LINE_CHARACTERS_MAX)).join(": "));
+}
+
+export function isSameError(one: Failure, other: Failure): boolean {
+  const [first, second] = [one, other].map(
+    ({ log = "", refusal }) => `${refusal?.status} ${shapeOf(mainErrorIn(log) ?? "")}`,
+  );
+  return first === second;
+}
+
+/** The change has broken a command that ran before. So it has not shown that the earlier error is gone. */
+export function isSetback(earlier: Failure, later: Failure): boolean {
+  const cannotRun = ({ exitCode }: Failure) => CANNOT_RUN.includes(exitCode ?? 0);
+  const order = ({ step }: Failure) => ["install", "migrate", "prepare", undefined, "seed"].indexOf(step);
+  return cannotRun(later) && !cannotRun(earlier) && later.step !== "install" && order(later) <= order(earlier);
+}
+
+/** `changes`: the titles of those that `last` has, and `first` has not. */
+export function afterFirstError(first: Failure, last: Failure, changes: readonly string[]): Failure {
+  if (changes.length === 0) return last;
+  const before = `the first error: ${errorLine(first)}\n  init then tried ${changes.join("; ")}. After that, `;
+  return new Failure(last.code, (guess) => before + last.wording(guess), { cause: last, service: last.service });
+}

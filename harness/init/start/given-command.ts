@@ -1,0 +1,88 @@
+/** `--start` replaces the command of a project. The rest of what `init` has found stays, unless another option replaces it. */
+
+import { relative } from "node:path";
+import { kindOf, namesIn } from "../../core/placeholder.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { InitOptions } from "../options.ts";
+import { BROKER } from "../project/databases/kafka-broker.ts";
+import { MONGO } from "../project/databases/mongo-server.ts";
+import { type Project, projectsIn, startOf } from "../project/project.ts";
+import type { Variable } from "../project/settings/variables.ts";
+import { riskyScriptIn } from "../project/stacks/package-scripts.ts";
+import type { Service } from "./service.ts";
+
+const SQL_STORES = ["postgres", "mysql", "sqlite"];
+const SERVERS = [BROKER, MONGO.name];
+
+/** `plain`: the service as the options alone describe it. */
+export function withFoundStart(plain: Service, command: string, options: InitOptions): Service {
+  const project = projectOf(command);
+  if (!project?.stack) return plain;
+  const { env = [], envFile = [], migrate, prepare, worker, database } = options;
+  const found = startOf(
+    project,
+    project.stack,
+    envFile,
+    env.map((line) => line.replace(/=.*/s, "")),
+    command,
+  );
+  const ofOptions = JSON.stringify([command, env, migrate, prepare, worker, database]);
+  const [ours, theirs] = [sqlStoresIn(JSON.stringify(found.variables)), sqlStoresIn(ofOptions)];
+  // The user has chosen another database, for which the migration and the variables are wrong.
+  const isOtherStore = theirs.length > 0 && ours.some((one) => !theirs.includes(one));
+  if (found.problem !== undefined || isOtherStore) return plain;
+  const folder = relative(".", project.files.directory);
+  const { install, beside: _, command: whole, files, ...steps } = found.steps;
+  const others = Object.entries(mapIn(found.steps, ["beside"])).filter(
+    ([name]) => SERVERS.includes(name) || worker === undefined,
+  );
+  const inFolder = (pairs: readonly (readonly [string, unknown])[]) =>
+    Object.fromEntries(
+      pairs.flatMap(([name, step]) => (step ? [[name, folder === "" ? step : `cd '${folder}' && { ${step}; }`]] : [])),
+    );
+  // It would run outside the sandbox, and the user has not asked for it.
+  const risky = riskyScriptIn(project.files, String(install ?? ""));
+  const port = namesIn(ofOptions).includes("port") ? [] : [{ name: "PORT", value: "${port}" }];
+  return {
+    ...plain,
+    steps: {
+      ...inFolder(Object.entries({ install: risky === undefined && install, ...steps })),
+      command: whole,
+      ...(others.length > 0 && { beside: inFolder(others) }),
+      files,
+    },
+    variables: byName([...port, ...plain.variables, ...found.variables]),
+    optional: found.optional ?? [],
+    usesStripe: plain.usesStripe || found.usesStripe,
+    hidden: [...plain.hidden, ...found.hidden],
+    workers: others.map(([name]) => name).filter((name) => !SERVERS.includes(name)),
+    notes:
+      risky === undefined
+        ? []
+        : [`the file has no start.install, because the script ${risky} would run outside the sandbox`],
+    plain,
+  };
+}
+
+/** The project below this folder that the command names, or that of this folder, or the only one below it. */
+function projectOf(command: string): Project | undefined {
+  const all = projectsIn(".");
+  const words = command.split(/[^\w./@-]+/).map((word) => `${word.replace(/^\.\//, "")}/`);
+  const named = all.find(({ files }) => words.some((word) => word.startsWith(`${files.directory}/`)));
+  // A script of the top folder may lead to its only service. Any other command may start a program that init does not know.
+  const isScript = /\b(npm|pnpm|yarn|bun|turbo|nx|lerna)\b/.test(command);
+  return named ?? all.find(({ files }) => files.directory === "." || (all.length === 1 && isScript));
+}
+
+function sqlStoresIn(text: string): readonly string[] {
+  const named = [
+    ...namesIn(text).map(kindOf),
+    ...(/sqlite:|\$\{scratch\}[\w/-]*\.(db|sqlite)/.test(text) ? ["sqlite"] : []),
+  ];
+  return SQL_STORES.filter((store) => named.includes(store));
+}
+
+/** The last one with each name. */
+function byName(variables: readonly Variable[]): readonly Variable[] {
+  return [...new Map(variables.map((one) => [one.name, one])).values()];
+}
