@@ -1,6 +1,6 @@
 /** `--start` replaces the command of a project. The rest of what `init` has found stays, unless another option replaces it. */
 
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
@@ -68,9 +68,14 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
 function projectOf(command: string): Project | undefined {
   const all = projectsIn(".");
   const words = command.split(/[^\w./@-]+/).map((word) => `${word.replace(/^\.\//, "")}/`);
-  const named = all.find(({ files }) => words.some((word) => word.startsWith(`${files.directory}/`)));
   // A script of the top folder may lead to its only service. Any other command may start a program that init does not know.
   const isScript = /\b(npm|pnpm|yarn|bun|turbo|nx|lerna)\b/.test(command);
+  const named = all.find(({ files }) =>
+    words.some(
+      (word) =>
+        word.startsWith(`${files.directory}/`) || (`/${word}`.endsWith(`/${basename(files.directory)}/`) && isScript),
+    ),
+  );
   return named ?? all.find(({ files }) => files.directory === "." || (all.length === 1 && isScript));
 }
 

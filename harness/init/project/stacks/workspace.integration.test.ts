@@ -9,6 +9,7 @@ import { mapIn } from "../../../target-file/file-value.ts";
 import { scratchCopy } from "../databases/scratch-copy.ts";
 import { projectAt } from "../project.ts";
 import { withPortInCopy } from "../settings/edited-copy.ts";
+import { workspaceOf } from "./workspace.ts";
 
 const API = "packages/api";
 
@@ -57,4 +58,14 @@ test("the copy in the scratch folder has the hoisted packages and programs", asy
   const directory = join(await workspace(), API);
   const command = `${scratchCopy(new ProjectFiles(directory))?.making} && npm start --silent && node app.js`;
   expect(output(command, directory, { scratch: await temporaryFiles({}) })).toBe("hello\nhello\n");
+});
+
+test.each([
+  ["package.json", '{ "workspaces": { "packages": ["./apps/*"] } }', "../.."],
+  ["package.json", '{ "workspaces": ["packages/*"] }', undefined],
+  ["pnpm-workspace.yaml", "packages:\n  - 'libs/*'\n\n  - apps/** # services\n", "../.."],
+  ["pnpm-workspace.yaml", "packages: ['apps/*', '!apps/api']", undefined],
+])("only a package that %s lists belongs to the workspace: %j", async (name, text, root) => {
+  const folder = await temporaryFiles({ [name]: text, "apps/api/package.json": "{}" });
+  expect(workspaceOf(new ProjectFiles(join(folder, "apps/api")))).toBe(root);
 });

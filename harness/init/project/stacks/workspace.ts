@@ -1,15 +1,17 @@
 /** A package of an npm, Yarn, or pnpm workspace finds its dependencies and their programs in the folders above it too. */
-import { basename, join, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
+import { isMap, parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 
 const ABOVE = ["..", "../..", "../../.."];
 
 /** The root of the workspace, such as `../..`. Undefined: the project is no package of one. */
 export function workspaceOf(files: ProjectFiles): string | undefined {
-  return aboveIn(files).find(
-    (folder) =>
-      files.has(`${folder}/pnpm-workspace.yaml`) || /"workspaces"\s*:/.test(files.text(`${folder}/package.json`)),
-  );
+  return aboveIn(files).find((folder) => {
+    const path = relative(resolve(files.directory, folder), resolve(files.directory));
+    const last = patternsIn(files, folder).findLast((pattern) => matches(pattern.replace(/^!/, ""), path));
+    return last !== undefined && !last.startsWith("!");
+  });
 }
 
 /** The folders from the parent up to the last one that has, or will get, packages for this project. */
@@ -39,6 +41,22 @@ export function programPath(files: ProjectFiles, name: string): string {
   const root = workspaceOf(files);
   const isHoisted = root !== undefined && !files.has(`${root}/pnpm-workspace.yaml`);
   return installedProgram(files, name) ?? programIn(isHoisted ? root : ".", name);
+}
+
+/** Such as `packages/*`. One that begins with `!` takes packages out again. */
+function patternsIn(files: ProjectFiles, folder: string): readonly string[] {
+  const [, ofPnpm] = /^packages:(.*(?:\n[ #-].*|\n$)*)/m.exec(files.text(`${folder}/pnpm-workspace.yaml`)) ?? [];
+  if (ofPnpm !== undefined) return ofPnpm.replaceAll(/#.*/g, "").match(/[\w!*.@][\w*./@-]*/g) ?? [];
+  const manifest = parseJson(files.text(`${folder}/package.json`));
+  const listed = isMap(manifest) ? manifest["workspaces"] : undefined;
+  return [(isMap(listed) ? listed["packages"] : listed) ?? []].flat().map(String);
+}
+
+function matches(pattern: string, path: string): boolean {
+  const source = pattern
+    .replaceAll(/^\.\/|\/$/g, "")
+    .replaceAll(/\*\*|[^\w/-]/g, (part) => (part === "**" ? ".*" : part === "*" ? "[^/]*" : `\\${part}`));
+  return new RegExp(`^${source}$`).test(path);
 }
 
 function programIn(folder: string, name: string): string {
