@@ -1,0 +1,45 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { Failure } from "../../core/fail.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { Output } from "../output.ts";
+import { projectAt, startOf } from "../project/project.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { placeOf } from "../start/place.ts";
+import { withObservation } from "./observation.ts";
+
+const FILES = {
+  "package.json": '{ "scripts": { "start": "node app.js" }, "dependencies": { "express": "5" } }',
+  "app.js": "",
+  ".env.example": "LOG_FORMAT=json\nLOG_LEVEL=info",
+};
+const ERROR = "Error: LOG_FORMAT does not suit LOG_LEVEL";
+
+const failed = (log: string, exitCode?: number) =>
+  new Failure("not-ready", log, { service: { at: "start", replica: 0, isLate: !exitCode }, exitCode, log });
+
+/** Each start after the first fails with `later`. */
+async function recovered(first: Failure, later: Failure) {
+  const directory = await temporaryFiles(FILES);
+  const project = projectAt(directory);
+  const start = startOf(project, project.stack ?? expect.unreachable(), []);
+  const service = { ...start, project, title: "Shop", workers: [], notes: [] };
+  const { place = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
+  const tries: Given[] = [];
+  const attempt = (given: Given) => Promise.reject(tries.push(given) === 1 ? first : later);
+  const output = await Output.at(join(directory, "target.yaml"), null);
+  const failure = await withObservation({ name: "shop", place, caller: {} }, service, output, attempt, () => []).catch(
+    (error: Failure) => error,
+  );
+  return { failure, tries };
+}
+
+test("a change after which the command cannot run does not hide the first error", async () => {
+  const { failure } = await recovered(failed(ERROR, 1), failed("sh: 1: cross-env: not found", 127));
+  expect(failure.message).toBe(ERROR);
+});
+
+test("a start that took too long gets one more try with the same error, and less time", async () => {
+  const { tries } = await recovered(failed(ERROR), failed(ERROR));
+  expect(tries.map(({ shortReadyMs }) => shortReadyMs)).toEqual([undefined, 20_000]);
+});
