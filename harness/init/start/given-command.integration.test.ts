@@ -53,3 +53,14 @@ test("a service that fails with what init finds starts with the options alone", 
   expect(code, stderr).toBe(0);
   expect(start.env).not.toHaveProperty("CURRENCY");
 }, 120_000);
+
+test.each([
+  ["exec node dist/api/main.js", true],
+  ["exec node tools/mock/server.js", false],
+])("the plan for --start '%s' has the migration of the project: %s", async (command, isKept) => {
+  const manifest = SHOP["package.json"].replace("node app.js", "node src/api/main.js");
+  const directory = await temporaryFiles({ ...SHOP, "package.json": manifest });
+  const { stderr } = await idemproof(["init", "--start", command], { directory });
+  expect(stderr).toContain(`command: ${command}`);
+  expect(stderr.includes("npm run migrate")).toBe(isKept);
+});

@@ -1,10 +1,10 @@
 /** `--start` replaces the command of a project. The rest of what `init` has found stays, unless another option replaces it. */
 
-import { basename, relative } from "node:path";
+import { basename, dirname, relative, resolve } from "node:path";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
-import { BROKER } from "../project/databases/kafka-broker.ts";
+import { BROKER, KAFKA_ADDRESS } from "../project/databases/kafka-broker.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
 import { type Project, projectsIn, startOf } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";
@@ -12,12 +12,14 @@ import { riskyScriptIn } from "../project/stacks/package-scripts.ts";
 import type { Service } from "./service.ts";
 
 const SQL_STORES = ["postgres", "mysql", "sqlite"];
+const PROGRAM_FILE = /[\w./@-]+\.([cm]?[jt]s|py)\b/g;
+const SOURCES_OR_BUILD = /^((src|dist|build|lib|out|bin)\/)+/;
 const SERVERS = [BROKER, MONGO.name];
 
 /** `plain`: the service as the options alone describe it. */
 export function withFoundStart(plain: Service, command: string, options: InitOptions): Service {
   const project = projectOf(command);
-  if (!project?.stack) return plain;
+  if (!project?.stack || isOtherProgram(command, project.stack.command, project.files.directory)) return plain;
   const { env = [], envFile = [], migrate, prepare, worker, database } = options;
   const found = startOf(
     project,
@@ -42,6 +44,11 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     );
   // It would run outside the sandbox, and the user has not asked for it.
   const risky = riskyScriptIn(project.files, String(install ?? ""));
+  // The start would wait for a broker that is not installed, or that the service does not use.
+  const hasOwnBroker = found.variables.some(
+    ({ name, value }) => value === KAFKA_ADDRESS && env.some((line) => line.startsWith(`${name}=`)),
+  );
+  if (others.some(([name]) => name === BROKER) && (risky !== undefined || hasOwnBroker)) return plain;
   const port = namesIn(ofOptions).includes("port") ? [] : [{ name: "PORT", value: "${port}" }];
   return {
     ...plain,
@@ -77,6 +84,20 @@ function projectOf(command: string): Project | undefined {
     ),
   );
   return named ?? all.find(({ files }) => files.directory === "." || (all.length === 1 && isScript));
+}
+
+/** A repository may hold several programs. One that is outside the folder of the program that was found has other needs. */
+function isOtherProgram(command: string, foundCommand: string, directory: string): boolean {
+  const foldersIn = (text: string, base: string) =>
+    (text.match(PROGRAM_FILE) ?? []).map((path) =>
+      `${dirname(relative(directory, resolve(base, path)))}/`.replace(/^\.\//, "").replace(SOURCES_OR_BUILD, ""),
+    );
+  const [given, found] = [foldersIn(command, "."), foldersIn(foundCommand, directory)];
+  const isNear = (one: string) =>
+    !one.startsWith("../") &&
+    (found.length === 0 || found.some((other) => one.startsWith(other) || other.startsWith(one)));
+  // After `cd`, the paths start in another folder.
+  return !/\bcd /.test(command) && given.length > 0 && !given.some(isNear);
 }
 
 function sqlStoresIn(text: string): readonly string[] {
