@@ -22,7 +22,8 @@ import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } fro
 /** On a busy machine, the work of a control may come this much later than usual. */
 const LATE_MS = 500;
 const LOOK_EVERY_MS = 15;
-const COSTLY = { restarts: 2, ms: 8_000 };
+/** So many restarts for the plays of one route are slow if they take this long together. */
+const SLOW = { restarts: 2, ms: 8_000 };
 
 type Changes = readonly StateChange[];
 
@@ -87,10 +88,14 @@ export class CleanPlays implements PlaySetting {
     return this.#cost.restarts;
   }
 
-  /** It is an installer or a sign-in, and its plays have needed slow restarts again and again. */
-  get isCostly(): boolean {
+  get hasSlowRestarts(): boolean {
     const { restarts, restartsMs } = this.#cost;
-    return this.isEntrance && restarts >= COSTLY.restarts && restartsMs > COSTLY.ms;
+    return restarts >= SLOW.restarts && restartsMs > SLOW.ms;
+  }
+
+  /** An installer or a sign-in is not worth slow restarts. */
+  get isCostly(): boolean {
+    return this.isEntrance && this.hasSlowRestarts;
   }
 
   /** What is not compared in any play of the main request. */

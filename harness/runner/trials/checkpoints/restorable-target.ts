@@ -276,10 +276,9 @@ export class RestorableTarget implements AsyncDisposable {
         ...names.map((name) => workers?.kill(name)),
       ]);
       await meanwhile();
-      // As at the first start: replicas that change the schema at the same time may collide.
-      await controls.restart?.(0);
+      // The schema exists, so they start together. One that collides with another is started again.
       await settleAll([
-        ...urls.slice(1).map((_, index) => controls.restart?.(index + 1)),
+        ...urls.map((_, replica) => controls.restart?.(replica)),
         ...names.map((name) => workers?.untilBack(name)),
       ]);
     });

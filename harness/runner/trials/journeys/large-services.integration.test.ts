@@ -86,10 +86,10 @@ test("that noise hides no race", async () => {
   expect(results, output).toEqual({ "POST /visits": "fail", "POST /rooms": "fail", "POST /confirm": "fail" });
 }, 240_000);
 
-test("an installer with a slow restart gets few trials, after the duplicates of the other routes", async () => {
-  const { output, stderr, results } = await run("/install /visits", { START_MS: "2000" });
+test("an installer with a slow restart gets few trials, after the races of the other routes", async () => {
+  const { output, stderr, results } = await run("/install /visits", { START_MS: "3000" });
   expect(results, output).toEqual({ "POST /install": "pass", "POST /visits": "pass" });
   expect(output).toContain("POST /install needs a slow restart for its plays");
   expect(stderr).not.toContain("errors: POST /install");
-  expect(stderr.indexOf("bursts: POST /visits")).toBeLessThan(stderr.indexOf("repeats: POST /install"));
+  expect(stderr.indexOf("races on two objects: POST /visits")).toBeLessThan(stderr.indexOf("repeats: POST /install"));
 }, 240_000);

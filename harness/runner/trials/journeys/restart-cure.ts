@@ -10,11 +10,15 @@ const SLOW_RESTART_MS = 4_000;
 export async function* curedByRestarts(journey: JourneyRun, routes: readonly JourneyRoute[]) {
   /** By whether the clean plays were refused, or have only written something else. */
   const hasHelped = new Map<boolean, boolean>();
-  for (const route of routes) {
+  // A refusal is more often cured by one restart.
+  for (const route of routes.toSorted((one, other) => Number(other.isRefused) - Number(one.isRefused))) {
     const { isRefused, run, all } = route;
     const isOpen = run.facts.notTested !== undefined && run.facts.answer !== "untested" && !run.facts.repeat;
     if (!isOpen || hasHelped.get(isRefused) === false) continue;
-    const writer = await afterRestart(journey, route);
+    // The restart for the route before it may have cured this one too.
+    const again =
+      hasHelped.get(isRefused) && (await playWriter(journey.tools, journey.target, route.request, {})).writer;
+    const writer = again && again.problem === undefined ? again : await afterRestart(journey, route);
     if (!hasHelped.has(isRefused)) hasHelped.set(isRefused, writer.problem === undefined);
     if (writer.problem !== undefined) continue;
     journey.target.hasMemory = true;
