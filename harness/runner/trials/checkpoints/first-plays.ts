@@ -2,11 +2,12 @@
 
 import { until } from "../../../environment/until.ts";
 import { differenceInWords, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
-import { describe, excerpt, type Outcome } from "../../../model/target/operation.ts";
+import { describe, excerpt } from "../../../model/target/operation.ts";
 import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { CleanPlays } from "./clean-plays.ts";
+import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
-import type { Play } from "./play.ts";
+import type { FixedRequest, Play } from "./play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
 
 /** Late work gets this much more time than its longest pause so far. */
@@ -35,7 +36,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   const { target, main } = plays;
   const whole = ends.at(-1) ?? [];
   const first = await playUntil(plays, [main.name], whole, lateMs);
-  if (first.play.open.length > 0) return { ...refused(first.play, main.response), isRefused: true };
+  if (first.play.open.length > 0) return { ...refused(first.play, main), isRefused: true };
   const { changes } = first.play.end;
   const isOwn =
     first.points.some(({ at, isDurable }) => isDurable && !at.isLate) ||
@@ -45,7 +46,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   if (isAlike(plays, changes, unasked))
     return { result: "writes-nothing", reason: "a clean play of it changes nothing" };
   const second = await playUntil(plays, [main.name], changes, lateMs, true);
-  if (second.play.open.length > 0) return refused(second.play, main.response);
+  if (second.play.open.length > 0) return refused(second.play, main);
   plays.learnNoise(second.play.end.changes, changes);
   if (first.play.end.beforeJobs && second.play.end.beforeJobs)
     plays.learnVarying(first.play.end.beforeJobs, second.play.end.beforeJobs);
@@ -132,11 +133,12 @@ function isOfTime(difference: StateDifference): boolean {
   );
 }
 
-function refused({ outcomes: [outcome] }: Play, recorded: Outcome) {
+function refused({ outcomes: [outcome] }: Play, { request, response }: FixedRequest) {
+  const expired = expiredTokenIn(request);
   const text = outcome?.kind === "responded" ? ` (${excerpt(outcome.body.text.replace(/\s+/g, " "))})` : "";
   return {
     result: "differs" as const,
-    reason: `a clean play got ${outcome && describe(outcome)}${text}, and the recording got ${describe(recorded)}`,
+    reason: `a clean play got ${outcome && describe(outcome)}${text}, and the recording got ${describe(response)}${expired ? `: ${expired}` : ""}`,
   };
 }
 

@@ -9,6 +9,7 @@ import { shortName } from "../../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
 import { PlayLines } from "../../trace/play-lines.ts";
 import type { CleanPlays } from "./clean-plays.ts";
+import { expiredTokenIn } from "./expired-token.ts";
 import { sendRepeat } from "./final-repeat.ts";
 import type { Findings } from "./findings.ts";
 import { healerOf } from "./healing.ts";
@@ -127,6 +128,8 @@ export class RestoredRun {
   async control(): Promise<void> {
     const { target } = this.plays;
     if (await this.plays.control()) return;
+    const expired = expiredTokenIn(this.plays.main.request);
+    if (expired !== undefined) throw new ControlLost(expired);
     target.isRestartUseless ||= !(await this.plays.control({ restarts: true }));
     if (target.isRestartUseless)
       throw new ControlLost("a clean play no longer equals the recording, also after a restart");

@@ -19,11 +19,15 @@ import { recordOf } from "./route-record.ts";
 const ENVIRONMENTS_MAX = 3;
 /** A start and a recording take about as long as the trials of so many routes. */
 const ROUTES_FOR_EACH = 5;
+/** For each spare core. A start that needs more takes it from the trials of the first environment. */
+const START_CPU_MS_MAX = 40_000;
 const LOOK_EVERY_MS = 20;
 
 export class FurtherEnvironments {
   readonly #first: JourneyRun;
   readonly #isQuick: boolean;
+  /** The processor time that the replicas of the first environment have needed so far. */
+  readonly #startCpuMs: number;
   readonly #runs: (Promise<unknown> | undefined)[] = [];
   readonly #starting = new Set<AbortController>();
   readonly #all = new AbortController();
@@ -32,6 +36,8 @@ export class FurtherEnvironments {
   constructor(first: JourneyRun, isQuick: boolean) {
     this.#first = first;
     this.#isQuick = isQuick;
+    const { cpuMs, urls } = first.tools.stage.running;
+    this.#startCpuMs = Math.max(1, (cpuMs?.() ?? 0) * urls.length);
   }
 
   /** Starts as many as so many routes are worth. */
@@ -39,7 +45,9 @@ export class FurtherEnvironments {
     const { file, tools, target } = this.#first;
     // They would share a port, a folder, or a store.
     if (file.port !== undefined || !tools.stage.running.folder?.copy || target.unrestored.length > 0) return;
-    const useful = Math.min(1 + Math.floor(routes / ROUTES_FOR_EACH), availableParallelism(), ENVIRONMENTS_MAX);
+    const spareCores = availableParallelism() - 1;
+    const affordable = Math.min(spareCores, Math.floor((spareCores * START_CPU_MS_MAX) / this.#startCpuMs));
+    const useful = Math.min(1 + Math.floor(routes / ROUTES_FOR_EACH), 1 + affordable, ENVIRONMENTS_MAX);
     while (this.#runs.length + 1 < (file.environments ?? useful)) {
       const start = new AbortController();
       this.#starting.add(start);

@@ -1,4 +1,5 @@
 /** The state of a route that never played clean may be in the memory of the service. A restart on its checkpoint shows that. */
+import { expiredTokenIn } from "../checkpoints/expired-token.ts";
 import { playWriter, type Writer } from "./find-writers.ts";
 import { isEntrance, type JourneyRoute } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
@@ -14,7 +15,7 @@ export async function* curedByRestarts(journey: JourneyRun, routes: readonly Jou
   for (const route of routes.toSorted((one, other) => Number(other.isRefused) - Number(one.isRefused))) {
     const { isRefused, run, all } = route;
     const isOpen = run.facts.notTested !== undefined && run.facts.answer !== "untested" && !run.facts.repeat;
-    if (!isOpen || hasHelped.get(isRefused) === false) continue;
+    if (!isOpen || (isRefused && expiredTokenIn(route.request.request)) || hasHelped.get(isRefused) === false) continue;
     // The restart for the route before it may have cured this one too.
     const again =
       hasHelped.get(isRefused) && (await playWriter(journey.tools, journey.target, route.request, {})).writer;
