@@ -25,6 +25,8 @@ interface Options {
   /** As for `namedStore`. */
   readonly owners: Map<string, string>;
   readonly signal: AbortSignal;
+  /** As for `Store.restorable`. */
+  readonly logsWrites: boolean;
 }
 
 const NO_DATA_VOLUME = /\/\.?(node_modules|vendor|venv|bundle|next|logs?|caches?)(\/|$)/;
@@ -73,10 +75,10 @@ export async function containerStores(
 }
 
 function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, options: Options): FolderStore[] {
-  const { owners, signal } = options;
+  const { owners } = options;
   const files = new RestorableFolder(watch);
   const found = async () => (await files.databases()).map((path) => ({ path, name: `${name}/${watch.nameOf(path)}` }));
-  const databases = new FoundDatabases(found, { owners, signal, scratch });
+  const databases = new FoundDatabases(found, { ...options, scratch });
   const tooLarge = "it is too large to keep in memory: use a smaller file";
   return [
     {

@@ -1,5 +1,5 @@
 /** Makes a store one of several: its names are unique among them, its errors name it, and its calls take turns. */
-import { messageOf } from "../core/fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 import { SerialQueue } from "../environment/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 
@@ -21,7 +21,8 @@ export function namedStore(
   const queue = new SerialQueue();
   const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> =>
     queue.run(work).catch((cause: unknown) => {
-      throw new Error(`could not ${verb} ${name} (${messageOf(cause)})`, { cause });
+      const message = `could not ${verb} ${name} (${messageOf(cause)})`;
+      throw cause instanceof Failure ? new Failure(cause.code, message, { cause }) : new Error(message, { cause });
     });
   return {
     read: async () => renamed(await inTurn("read", () => store.read()), shown),

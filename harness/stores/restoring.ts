@@ -1,12 +1,19 @@
 /** What the restorable stores share. */
 import { grouped } from "../core/grouped.ts";
+import { differingIds, isSameRow, type Rows, withEdits } from "../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../model/run/store-state.ts";
-import { areSameRows, isSameRow, rowsOf, tableOf } from "../model/run/table-state.ts";
+import { areSameRows, rowsOf, tableOf } from "../model/run/table-state.ts";
 
 /** Limit for a lock of the service that is in the way. Its statements wait meanwhile, so it may never be released. */
 export const RESTORE_LOCK_MS = 2_000;
 /** A table up to this size is written whole, so that a query without `order by` gives its rows in the same order. */
 export const SMALL_TABLE_ROWS = 300;
+/** Limit for the rows of the larger tables that each checkpoint scans. Above it, triggers log their writes. */
+const SCANNED_ROWS_MAX = 5_000;
+/** After so many writes, a scan is cheaper than the log. */
+export const LOGGED_WRITES_MAX = 20_000;
+/** A table that keeps losing its trigger, or that cannot get one, is scanned. */
+export const WATCH_TRIES_MAX = 5;
 
 export interface Rewrite {
   readonly removed: readonly Row[] | "all";
@@ -15,17 +22,43 @@ export interface Rewrite {
 
 /** Null: the table is as wanted. */
 export function rewriteOf(present: TableState | undefined, wanted: TableState | undefined): Rewrite | null {
-  if (present === wanted || areSameRows(rowsOf(present), rowsOf(wanted))) return null;
-  if (present === undefined || wanted === undefined || wanted.rows.size <= SMALL_TABLE_ROWS)
-    return { removed: "all", added: rowsOf(wanted) };
-  const [removed, added] = [onlyIn(present, wanted), onlyIn(wanted, present)];
-  return removed.length + added.length === 0 ? null : { removed, added };
+  if (present === wanted) return null;
+  if (present === undefined || wanted === undefined || wanted.rows.size <= SMALL_TABLE_ROWS) {
+    const isSame =
+      (present?.rows.size ?? 0) === (wanted?.rows.size ?? 0) && areSameRows(rowsOf(present), rowsOf(wanted));
+    return isSame ? null : { removed: "all", added: rowsOf(wanted) };
+  }
+  const ids = differingIds(present.rows, wanted.rows);
+  const among = ({ rows }: TableState): readonly Row[] =>
+    ids.map((id) => rows.get(id)).filter((row) => row !== undefined);
+  return ids.length === 0 ? null : { removed: among(present), added: among(wanted) };
 }
 
-function onlyIn(table: TableState, other: TableState): readonly Row[] {
-  const rows: Row[] = [];
-  for (const [id, row] of table.rows) if (!isSameRow(row, other.rows.get(id))) rows.push(row);
-  return rows;
+/** Which tables get a log of their writes. A small database gets none, because a scan of it is as fast. */
+export function worthWatching<Table>(unwatched: readonly Table[], rowsIn: (table: Table) => number): readonly Table[] {
+  const large = unwatched.filter((table) => rowsIn(table) > SMALL_TABLE_ROWS);
+  return large.reduce((sum, table) => sum + rowsIn(table), 0) > SCANNED_ROWS_MAX ? large : [];
+}
+
+/** Lets a large table that was fetched whole share the rows of its earlier versions, even if it was empty meanwhile. */
+export class SharedRows {
+  readonly #last = new Map<string, Rows>();
+
+  /** The same rows, but maybe in another order. */
+  of(table: string, fetched: Rows): Rows {
+    if (fetched.size <= SMALL_TABLE_ROWS) return fetched;
+    const last = this.#last.get(table) ?? fetched;
+    const ids = differingIds(last, fetched);
+    const rows =
+      ids.length < fetched.size
+        ? withEdits(
+            last,
+            ids.map((id) => [id, fetched.get(id)]),
+          )
+        : fetched;
+    this.#last.set(table, rows);
+    return rows;
+  }
 }
 
 /** For a store that keeps exact bytes beside its rows: each row as it was read, and what the caller has made of it. */
@@ -33,11 +66,16 @@ export function editedRows(read: StoreState["tables"], given: StoreState["tables
   const edited = new Map<Row, Row>();
   for (const [name, table] of read) {
     const other = given.get(name);
-    if (other === table) continue;
+    if (other === undefined || other === table) continue;
+    const ids = differingIds(table.rows, other.rows);
+    if (ids.every((id) => table.rows.has(id) && other.rows.has(id))) {
+      for (const id of ids) edited.set(table.rows.get(id) as Row, other.rows.get(id) as Row);
+      continue;
+    }
     const inOrder = rowsOf(other);
     for (const [at, [id, row]] of [...table.rows].entries()) {
       // The id of a row without a key changes with its values.
-      const now = other?.rows.get(id) ?? inOrder[at] ?? row;
+      const now = other.rows.get(id) ?? inOrder[at] ?? row;
       if (!isSameRow(row, now)) edited.set(row, now);
     }
   }

@@ -20,8 +20,11 @@ export interface Store extends StartedStore {
   isInUse(url: string, signal: AbortSignal): Promise<boolean>;
   /** Shows a run every committed change, as rows of tables. A text says why this server has no log. */
   changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
-  /** For checkpoints, and only for a database that the run owns. A text says why it cannot be restored, and the fix. */
-  restorable?(url: string, signal: AbortSignal): Promise<RestorableStore | string>;
+  /**
+   * For checkpoints, and only for a database that the run owns. A text says why it cannot be restored, and the fix.
+   * `logsWrites`: it may keep a log of the writes to large tables outside of that database.
+   */
+  restorable?(url: string, signal: AbortSignal, logsWrites?: boolean): Promise<RestorableStore | string>;
   /** The same for the other databases there, and only for a server that the run owns. */
   databaseList?(url: string, signal: AbortSignal): Promise<DatabaseList>;
   /**

@@ -1,4 +1,5 @@
 /** Makes and compares the tables of a `StoreState`. */
+import { isSameRow, type Rows, withEdits } from "./layered-rows.ts";
 import type { Row, TableState } from "./store-state.ts";
 
 /** Keeps the order of the rows. Returns `before` itself if it has the same rows. */
@@ -13,13 +14,46 @@ export function tableOf(
   const byId = new Map<string, Row>();
   const counts = new Map<string, number>();
   for (const row of rows) {
-    const id = key.length > 0 ? key.map((column) => row[column]).join() : JSON.stringify(Object.values(row));
-    const count = (counts.get(id) ?? 0) + 1;
-    counts.set(id, count);
-    // Two keys have the same text if their values contain commas.
-    byId.set(key.length > 0 && count === 1 ? id : `${id}#${count}`, row);
+    const text = textOf(row, key);
+    const count = byId.has(idOf(text, 1, key)) ? (counts.get(text) ?? 1) + 1 : 1;
+    if (count > 1) counts.set(text, count);
+    byId.set(idOf(text, count, key), row);
   }
   return { rows: byId, key, ...(types && { types }), ...(unique.length > 0 && { unique }) };
+}
+
+/** Returns `table` itself if it then has the same rows. The work grows with the change, and not with the table. */
+export function withRows(table: TableState, removed: readonly Row[], added: readonly Row[]): TableState {
+  const { key } = table;
+  const edits = new Map<string, Row | undefined>();
+  const rowAt = (id: string): Row | undefined => (edits.has(id) ? edits.get(id) : table.rows.get(id));
+  const countOf = (text: string): number => lastWhere((count) => rowAt(idOf(text, count, key)) !== undefined);
+  for (const row of removed) {
+    const text = textOf(row, key);
+    const last = countOf(text);
+    let own = last;
+    while (own > 1 && !isSameRow(row, rowAt(idOf(text, own, key)))) own -= 1;
+    // The numbers of the others must have no gap.
+    edits.set(idOf(text, own, key), rowAt(idOf(text, last, key)));
+    edits.set(idOf(text, last, key), undefined);
+  }
+  for (const row of added) {
+    const text = textOf(row, key);
+    edits.set(idOf(text, countOf(text) + 1, key), row);
+  }
+  return withRowMap(table, withEdits(table.rows, edits));
+}
+
+/** `cells` has at least the columns of its key. */
+export function rowWithKey({ rows, key }: TableState, cells: Row): Row | undefined {
+  for (let count = 1; ; count += 1) {
+    const row = rows.get(idOf(textOf(cells, key), count, key));
+    if (row === undefined || key.every((column) => row[column] === cells[column])) return row;
+  }
+}
+
+export function withRowMap(table: TableState, rows: Rows): TableState {
+  return rows === table.rows ? table : { ...table, rows };
 }
 
 export function rowsOf(table: TableState | undefined): readonly Row[] {
@@ -30,14 +64,25 @@ export function areSameRows(some: readonly Row[], others: readonly Row[]): boole
   return some.length === others.length && some.every((row, at) => isSameRow(row, others[at]));
 }
 
-export function isSameRow(row: Row, other: Row | undefined): boolean {
-  if (row === other || other === undefined) return row === other;
-  const columns = Object.keys(row);
-  return columns.length === Object.keys(other).length && columns.every((column) => row[column] === other[column]);
-}
-
 /** Bytes that are no text are in hexadecimal. */
 export function cellOf(bytes: Buffer): string {
   const text = bytes.toString();
   return text.includes("\ufffd") ? `\\x${bytes.toString("hex")}` : text;
+}
+
+function textOf(row: Row, key: readonly string[]): string {
+  return key.length > 0 ? key.map((column) => row[column]).join() : JSON.stringify(Object.values(row));
+}
+
+/** `count`: its number among the rows with this text. Two keys have the same text if their values contain commas. */
+function idOf(text: string, count: number, key: readonly string[]): string {
+  return key.length > 0 && count === 1 ? text : `${text}#${count}`;
+}
+
+/** The last number from 1 on for which the test holds, or 0. It must hold for all before that one. */
+function lastWhere(holds: (count: number) => boolean): number {
+  let [last, step] = [0, 1];
+  for (; holds(last + step); step *= 2) last += step;
+  for (step >>= 1; step > 0; step >>= 1) if (holds(last + step)) last += step;
+  return last;
 }

@@ -1,5 +1,6 @@
 /** Reads from MySQL or MariaDB which tables a statement can use without naming them. */
 import type { Catalogue, TableLink } from "../../store-proxy/catalogue.ts";
+import { WRITE_LOG } from "./restored-schema.ts";
 import type { MysqlSession } from "./session.ts";
 
 const OWN = "not in ('mysql', 'sys', 'information_schema', 'performance_schema')";
@@ -10,7 +11,8 @@ const LINKS = `
     where table_schema ${OWN} and not engine <=> 'InnoDB'
   union all select table_name, 'writes', '*' from information_schema.tables
     where table_schema ${OWN} and not engine <=> 'InnoDB'
-  union all select event_object_table, 'writes', '*' from information_schema.triggers where trigger_schema ${OWN}
+  union all select event_object_table, 'writes', '*' from information_schema.triggers
+    where trigger_schema ${OWN} and locate('${WRITE_LOG}', trigger_name) <> 1
   union all select table_name, 'locks', referenced_table_name from information_schema.referential_constraints
   union all select referenced_table_name,
       if(delete_rule in ('RESTRICT', 'NO ACTION') and update_rule in ('RESTRICT', 'NO ACTION'), 'locks', 'writes'), table_name

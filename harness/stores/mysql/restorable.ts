@@ -2,7 +2,7 @@
 import type { RestorableStore, Row, StoreState } from "../../model/run/store-state.ts";
 import { rowsOf } from "../../model/run/table-state.ts";
 import { RESTORE_LOCK_MS, rewriteOf } from "../restoring.ts";
-import { type Column, literalOf, quoted, type RestoredTable } from "./restored-schema.ts";
+import { keyConditions, listsOf, quoted, type RestoredTable } from "./restored-schema.ts";
 import { MysqlSession } from "./session.ts";
 import { StateReader } from "./state-reader.ts";
 
@@ -12,15 +12,13 @@ const SQL_MODE = "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
 const SETTINGS = `set names utf8mb4, ${SQL_MODE}, time_zone = '+00:00', foreign_key_checks = 0, autocommit = 1,
   lock_wait_timeout = ${RESTORE_LOCK_MS / 1000}, innodb_lock_wait_timeout = ${RESTORE_LOCK_MS / 1000}
   /*!80003 , information_schema_stats_expiry = 0 */`;
-/** Keeps a statement below the server's limit for a packet. */
-const STATEMENT_CHARACTERS = 500_000;
 
-export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore> {
+export async function openRestorable(url: string, signal: AbortSignal, logsWrites = false): Promise<RestorableStore> {
   const session = await MysqlSession.open(url, { signal, isExact: true });
   try {
     await session.query(SETTINGS);
     await session.query("set session transaction isolation level repeatable read");
-    return new RestorableDatabase(session);
+    return new RestorableDatabase(session, logsWrites);
   } catch (error) {
     await session[Symbol.asyncDispose]();
     throw error;
@@ -33,9 +31,9 @@ class RestorableDatabase implements RestorableStore {
   /** The triggers that are dropped. One stays here until it is back, even if a restore fails. */
   readonly #dropped: { readonly mode: string; readonly sql: string }[] = [];
 
-  constructor(session: MysqlSession) {
+  constructor(session: MysqlSession, logsWrites: boolean) {
     this.#session = session;
-    this.#reader = new StateReader(session);
+    this.#reader = new StateReader(session, logsWrites);
   }
 
   read(): Promise<StoreState> {
@@ -67,8 +65,9 @@ class RestorableDatabase implements RestorableStore {
     }
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#session[Symbol.asyncDispose]();
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#reader[Symbol.asyncDispose]();
+    await this.#session[Symbol.asyncDispose]();
   }
 
   /** No setting switches triggers off. */
@@ -90,26 +89,17 @@ class RestorableDatabase implements RestorableStore {
   }
 }
 
-function rewriting({ name, key, columns }: RestoredTable, present: StoreState, wanted: StoreState): readonly string[] {
+function rewriting(table: RestoredTable, present: StoreState, wanted: StoreState): readonly string[] {
+  const { name, key, columns } = table;
   const rewrite = rewriteOf(present.tables.get(name), wanted.tables.get(name));
   if (rewrite === null) return [];
-  const namesOf = (some: readonly Column[]): string => some.map((column) => quoted(column.name)).join();
   const given = columns.filter(({ isGenerated }) => !isGenerated);
   const inserting = (rows: readonly Row[]) =>
-    listsOf(given, rows).map((list) => `insert into ${quoted(name)} (${namesOf(given)}) values ${list}`);
+    listsOf(given, rows).map(
+      (list) => `insert into ${quoted(name)} (${given.map((column) => quoted(column.name))}) values ${list}`,
+    );
   const deleting = `delete from ${quoted(name)}`;
   if (rewrite.removed === "all" || key.length === 0) return [deleting, ...inserting(rowsOf(wanted.tables.get(name)))];
-  const ofKey = columns.filter((column) => key.includes(column.name));
-  const removed = listsOf(ofKey, rewrite.removed).map((list) => `${deleting} where (${namesOf(ofKey)}) in (${list})`);
+  const removed = keyConditions(table, rewrite.removed).map((condition) => `${deleting} where ${condition}`);
   return [...removed, ...inserting(rewrite.added)];
-}
-
-/** Each is such as `(1,'a'),(2,'b')`. */
-function listsOf(columns: readonly Column[], rows: readonly Row[]): readonly string[] {
-  const lists: string[] = [];
-  for (const row of rows) {
-    const values = `(${columns.map((column) => literalOf(column, row[column.name]))})`;
-    lists.push((lists.at(-1)?.length ?? Infinity) < STATEMENT_CHARACTERS ? `${lists.pop()},${values}` : values);
-  }
-  return lists;
 }

@@ -64,16 +64,20 @@ class RestorableDatabase implements RestorableStore {
       const ofViews = this.#reader.hidden.views.flatMap(({ stored, mark }) =>
         marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
       );
-      await this.#session.query([...ofTables, ...ofObjects, ...ofViews, ...ofSequences].join(";"));
+      await this.#session.query(
+        [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying].join(";"),
+      );
     });
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#session[Symbol.asyncDispose]();
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#reader[Symbol.asyncDispose]();
+    await this.#session[Symbol.asyncDispose]();
   }
 
   async #inTransaction<Value>(work: () => Promise<Value>): Promise<Value> {
     let value: Value | undefined;
+    await this.#reader.watchLargeTables();
     await tryAgainOn(OVERTAKEN, async () => {
       await this.#session.query("begin isolation level repeatable read");
       // After an error, the server takes this for a rollback.

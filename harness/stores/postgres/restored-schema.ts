@@ -5,6 +5,9 @@ import type { PostgresSession } from "./session.ts";
 export interface RestoredTable {
   /** As reports show it. */
   readonly name: string;
+  readonly id: string;
+  /** Changes when its rows move or its columns are replaced, as by `truncate` or a new partition. */
+  readonly storage: string;
   /** With its schema, quoted. */
   readonly stored: string;
   /** For `from`: with its partitions, and without the tables that inherit from it. */
@@ -25,8 +28,11 @@ export interface Schema {
   readonly sequences: readonly Sequence[];
 }
 
+/** How the names of the schema and the triggers of a `WriteLog` begin. */
+export const WRITE_LOG = "idemproof_log_";
+
 const RELATIONS = "pg_class t join pg_namespace space on space.oid = relnamespace";
-const IS_OF_USER = "nspname !~ '^pg_' and nspname not in ('information_schema', 'idemproof_faults')";
+const IS_OF_USER = `nspname !~ '^(pg_|${WRITE_LOG})' and nspname not in ('information_schema', 'idemproof_faults')`;
 const NAMES = `case nspname when 'public' then relname::text else nspname || '.' || relname end as name,
   format('%I.%I', nspname, relname) as stored`;
 
@@ -39,6 +45,8 @@ export const SCHEMA_MARK = `
 
 const TABLES = `
   select ${NAMES}, format('%s %I.%I', case relkind when 'r' then 'only' end, nspname, relname) as source,
+    t.oid::text as id, concat_ws(' ', relfilenode, relnatts,
+      array(select pg_relation_filenode(relid) from pg_partition_tree(t.oid) where relkind = 'p' order by 1)) as storage,
     array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
       where conrelid = t.oid and contype = 'p' order by attnum) as key,
     array(select distinct attname::text from pg_index
@@ -51,7 +59,7 @@ const TABLES = `
     array(select json_build_object('off', format('alter table %s disable trigger %I', tgrelid::regclass, tgname),
         'on', format('alter table %s enable %s trigger %I', tgrelid::regclass,
           case tgenabled when 'A' then 'always' else 'replica' end, tgname))
-      from pg_trigger where tgrelid = t.oid and tgenabled in ('A', 'R')) as triggers
+      from pg_trigger where tgrelid = t.oid and tgenabled in ('A', 'R') and tgname !~ '^${WRITE_LOG}') as triggers
   from ${RELATIONS} where relkind in ('r', 'p') and not relispartition and ${IS_OF_USER} order by 1`;
 
 const SEQUENCES = `

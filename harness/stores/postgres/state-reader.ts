@@ -1,17 +1,27 @@
 /** Reads all rows and sequences of a database. It fetches only what has changed since its last reading. */
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
-import { rowsOf, tableOf } from "../../model/run/table-state.ts";
+import { tableOf, withRowMap } from "../../model/run/table-state.ts";
 import { typesOf } from "../column-types.ts";
-import { SMALL_TABLE_ROWS } from "../restoring.ts";
+import { LOGGED_WRITES_MAX, SharedRows, SMALL_TABLE_ROWS, worthWatching } from "../restoring.ts";
+import { RowBudget, type TableSize } from "../row-budget.ts";
+import { KnownTable } from "./known-table.ts";
 import { LARGE_OBJECTS, type LargeObject, largeObjectTable, readLargeObjects } from "./large-objects.ts";
 import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema } from "./restored-schema.ts";
 import type { PostgresSession } from "./session.ts";
+import { WriteLog } from "./write-log.ts";
 
-interface KnownTable {
-  readonly mark: string;
-  /** By `VERSION`. */
-  readonly rows: ReadonlyMap<string, Row>;
+interface Known {
+  readonly table: KnownTable;
+  /** Its rows are fetched again when this changes. */
+  readonly definition: string;
+  /** What the last scan gave. Null: the log has shown a write since. */
+  mark: string | null;
+  /** The mark of its trigger. */
+  trigger: string | undefined;
 }
+
+/** Applies what was fetched. A reading that fails halfway must leave nothing behind. */
+type Update = () => void;
 
 /** Names one version of one row: an update gives it another. */
 const VERSION = "concat_ws(' ', ctid, tableoid, xmin)";
@@ -29,18 +39,33 @@ export interface Hidden {
 const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_class
   where relkind = 'm' and relispopulated order by oid`;
 
-export class StateReader {
+/** The driver keeps a whole result in a form that takes several times its memory. */
+const BATCH_ROWS = 10_000;
+
+export class StateReader implements AsyncDisposable {
   schema: Schema = { tables: [], sequences: [] };
   hidden: Hidden = { views: [], largeObjects: [] };
   readonly #session: PostgresSession;
-  readonly #known = new Map<string, KnownTable>();
+  readonly #known = new Map<string, Known>();
+  readonly #log: WriteLog;
+  readonly #budget = new RowBudget();
+  readonly #shared = new SharedRows();
+  /** The names of the prepared statements, by their texts. */
+  readonly #prepared = new Map<string, string>();
+  #definitions = new Map<RestoredTable, string>();
   #tables: ReadonlyMap<string, TableState> = new Map();
   #snapshot = "";
   #schemaMark = "";
-  #schemaCount = 0;
 
   constructor(session: PostgresSession) {
     this.#session = session;
+    this.#log = new WriteLog(session);
+  }
+
+  /** Call it before the transaction of a reading. */
+  async watchLargeTables(): Promise<void> {
+    const unwatched = this.schema.tables.filter(({ name }) => this.#known.get(name)?.trigger === undefined);
+    await this.#log.watch(worthWatching(unwatched, ({ name }) => this.#tables.get(name)?.rows.size ?? 0));
   }
 
   /** Call it in a transaction with repeatable reads. */
@@ -58,7 +83,6 @@ export class StateReader {
     }
     const { sequences } = this.schema;
     const next = await this.#values(
-      "counters",
       sequences.map(({ stored, step }) => `select last_value::numeric + is_called::int * ${step} from ${stored}`),
     );
     return {
@@ -70,10 +94,17 @@ export class StateReader {
 
   /** A condition for these rows of the last reading. */
   conditionFor(table: string, rows: readonly Row[]): string {
-    const chosen = new Set(rows);
-    return conditionOf(
-      [...(this.#known.get(table)?.rows ?? [])].filter(([, row]) => chosen.has(row)).map(([at]) => at),
-    );
+    return conditionOf(this.#known.get(table)?.table.versionsOf(rows) ?? []);
+  }
+
+  /** Statements that keep the log small. */
+  get tidying(): readonly string[] {
+    return [...this.#known.values()].some(({ trigger }) => trigger) ? [this.#log.forgetting(this.#snapshot)] : [];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#budget[Symbol.dispose]();
+    await this.#log[Symbol.asyncDispose]();
   }
 
   async #readSchema(): Promise<void> {
@@ -81,56 +112,128 @@ export class StateReader {
     if (mark === this.#schemaMark) return;
     this.schema = await readSchema(this.#session);
     this.#schemaMark = mark;
-    this.#schemaCount += 1;
-    this.#known.clear();
+    this.#definitions = new Map(this.schema.tables.map((table) => [table, JSON.stringify(table)]));
+    const kept = new Set(this.#definitions.values());
+    for (const [name, { definition }] of this.#known) if (!kept.has(definition)) this.#known.delete(name);
   }
 
   async #readTables(): Promise<void> {
-    const marks = await this.#values(
-      "marks",
-      this.schema.tables.map(({ source }) => `select sum(hashtidextended(ctid, hashtext(xmin::text))) from ${source}`),
-    );
+    const { marks, versions } = await this.#log.since(this.#snapshot);
+    const updates: Update[] = [];
+    const scanned: RestoredTable[] = [];
+    for (const table of this.schema.tables) {
+      const known = this.#known.get(table.name);
+      const isLogged = versions !== null && known?.trigger !== undefined && known.trigger === marks.get(table.id);
+      const written = versions?.get(table.id);
+      if (!isLogged) scanned.push(table);
+      else if (written !== undefined) updates.push(await this.#readWritten(table, known, written));
+    }
+    for (const update of [...updates, ...(await this.#scan(scanned))]) update();
     const tables = new Map<string, TableState>();
-    const known = new Map<string, KnownTable>();
-    for (const [at, table] of this.schema.tables.entries()) {
-      const [{ name, key }, mark] = [table, marks[at] ?? ""];
-      let state = this.#tables.get(name);
-      if (state === undefined || this.#known.get(name)?.mark !== mark) {
-        const fetched = mark === "" ? new Map<string, Row>() : await this.#readRows(table);
-        state = tableOf([...fetched.values()], key, state, typesOf(table.columns), table.unique);
-        const rows = rowsOf(state);
-        known.set(name, { mark, rows: new Map([...fetched.keys()].map((version, n) => [version, rows[n] as Row])) });
-      }
-      tables.set(name, state);
+    for (const { name, id } of this.schema.tables) {
+      const known = this.#known.get(name) as Known;
+      known.trigger = marks.get(id);
+      tables.set(name, known.table.state);
     }
     const { largeObjects } = this.hidden;
     if (largeObjects.length > 0)
       tables.set(LARGE_OBJECTS, largeObjectTable(largeObjects, tables, this.#tables.get(LARGE_OBJECTS)));
-    // A reading that fails halfway must leave nothing behind.
-    for (const [name, one] of known) this.#known.set(name, one);
     this.#tables = tables;
   }
 
-  async #readRows(table: RestoredTable): Promise<ReadonlyMap<string, Row>> {
-    const known = this.#known.get(table.name)?.rows;
-    if (known === undefined || known.size <= SMALL_TABLE_ROWS) return this.#fetch(table, "true");
-    const { rows } = await this.#session.query(`select string_agg(${VERSION}, ';') as versions from ${table.source}`);
-    const versions = String(rows[0].versions).split(";");
-    const added = await this.#fetch(table, conditionOf(versions.filter((version) => !known.has(version))));
-    return new Map(versions.map((version) => [version, (known.get(version) ?? added.get(version)) as Row]));
+  /** `written`: the versions that have come or gone. */
+  async #readWritten(table: RestoredTable, known: Known, written: readonly string[]): Promise<Update> {
+    const gone = written.filter((version) => known.table.has(version));
+    const fresh = written.filter((version) => !known.table.has(version));
+    return this.#readChange(table, known, gone, fresh, null);
   }
 
-  async #fetch({ columns, source }: RestoredTable, condition: string): Promise<ReadonlyMap<string, Row>> {
-    const text = `select ${VERSION}, ${columns.map(({ quoted }) => `${quoted}::text`)} from ${source} where ${condition}`;
-    const { rows } = await this.#session.query({ text, rowMode: "array" });
-    return new Map(rows.map((row) => [row[0], Object.fromEntries(columns.map(({ name }, at) => [name, row[at + 1]]))]));
+  async #scan(tables: readonly RestoredTable[]): Promise<readonly Update[]> {
+    const marks = await this.#values(
+      tables.map(
+        ({ source }) => `select count(*) || ' ' || sum(hashtidextended(ctid, hashtext(xmin::text))) from ${source}`,
+      ),
+    );
+    const changed = tables
+      .map((table, at) => ({ table, mark: marks[at] ?? "", rows: Number.parseInt(marks[at] ?? "0", 10) }))
+      .filter(({ table, mark }) => this.#known.get(table.name)?.mark !== mark);
+    await this.#budget.admit(changed.map(({ table, rows }) => this.#sizeOf(table, rows)));
+    const updates: Update[] = [];
+    for (const { table, mark, rows } of changed) updates.push(await this.#readScanned(table, mark, rows));
+    return updates;
+  }
+
+  async #readScanned(table: RestoredTable, mark: string, count: number): Promise<Update> {
+    const known = this.#known.get(table.name);
+    if (known === undefined || Math.min(count, known.table.state.rows.size) <= SMALL_TABLE_ROWS)
+      return this.#readWhole(table, mark, count);
+    const { rows } = await this.#session.query(`select string_agg(${VERSION}, ';') as versions from ${table.source}`);
+    const versions = new Set(String(rows[0].versions).split(";"));
+    const fresh = [...versions].filter((version) => !known.table.has(version));
+    if (fresh.length > LOGGED_WRITES_MAX) return this.#readWhole(table, mark, count);
+    const gone = known.table.versions.filter((version) => !versions.has(version));
+    return this.#readChange(table, known, gone, fresh, mark);
+  }
+
+  async #readChange(
+    table: RestoredTable,
+    known: Known,
+    gone: readonly string[],
+    fresh: readonly string[],
+    mark: string | null,
+  ): Promise<Update> {
+    const added = new Map<string, Row>();
+    if (fresh.length > 0) await this.#fetch(table, `${selectOf(table)} where ${conditionOf(fresh)}`, added);
+    const count = known.table.state.rows.size - gone.length + added.size;
+    // The order of its rows counts again.
+    if (count <= SMALL_TABLE_ROWS) return this.#readWhole(table, mark, count);
+    await this.#budget.admit([this.#sizeOf(table, count)]);
+    return () => {
+      known.table.change(gone, added);
+      known.mark = mark;
+    };
+  }
+
+  async #readWhole(table: RestoredTable, mark: string | null, count: number): Promise<Update> {
+    const { name, key, columns, unique } = table;
+    const versions = new Map<string, Row>();
+    if (count > BATCH_ROWS) {
+      await this.#session.query(`declare whole no scroll cursor for ${selectOf(table)}`);
+      for (let from = 0; from < count; from += BATCH_ROWS)
+        await this.#fetch(table, `fetch ${BATCH_ROWS} whole`, versions);
+      await this.#session.query("close whole");
+    } else if (count > 0) await this.#fetch(table, selectOf(table), versions);
+    return () => {
+      const fetched = tableOf([...versions.values()], key, this.#tables.get(name), typesOf(columns), unique);
+      const known = new KnownTable(withRowMap(fetched, this.#shared.of(name, fetched.rows)), versions);
+      this.#known.set(name, { table: known, definition: this.#definitions.get(table) ?? "", mark, trigger: undefined });
+    };
+  }
+
+  async #fetch({ columns }: RestoredTable, text: string, into: Map<string, Row>): Promise<void> {
+    for (const row of (await this.#session.query({ text, rowMode: "array" })).rows)
+      into.set(row[0], Object.fromEntries(columns.map(({ name }, at) => [name, row[at + 1]])));
+  }
+
+  #sizeOf({ name, columns, source }: RestoredTable, rows: number): TableSize {
+    const lengths = columns.map(({ quoted }) => `coalesce(sum(octet_length(${quoted}::text)), 0)`);
+    const characters = async () =>
+      Number((await this.#session.query(`select ${lengths.join(" + ")} as sum from ${source}`)).rows[0].sum);
+    return { name, rows, columns: columns.length, characters };
   }
 
   /** One value of each query. The statement is prepared, because planning it takes longer than running it. */
-  async #values(purpose: string, queries: readonly string[]): Promise<readonly (string | null)[]> {
+  async #values(queries: readonly string[]): Promise<readonly (string | null)[]> {
+    if (queries.length === 0) return [];
     const text = `select to_json(array[${queries.map((query) => `(${query})`)}]::text[]) as list`;
-    return (await this.#session.query({ name: `${purpose} ${this.#schemaCount}`, text })).rows[0].list;
+    const name = this.#prepared.get(text) ?? `values ${this.#prepared.size}`;
+    this.#prepared.set(text, name);
+    return (await this.#session.query({ name, text })).rows[0].list;
   }
+}
+
+function selectOf({ columns, source }: RestoredTable): string {
+  return `select ${VERSION}, ${columns.map(({ quoted }) => `${quoted}::text`)} from ${source}`;
 }
 
 function conditionOf(versions: readonly string[]): string {

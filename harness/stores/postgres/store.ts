@@ -19,7 +19,7 @@ export const postgres: Store = {
   dialect: async () => (await import("./dialect.ts")).PostgresDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
-  restorable: async (...args) => (await import("./restorable.ts")).openRestorable(...args),
+  restorable: async (url, signal) => (await import("./restorable.ts")).openRestorable(url, signal),
   databaseList: async (...args) => (await import("./database-list.ts")).openDatabaseList(...args),
   rowSecurity: async (...args) => (await import("./row-security.ts")).openRowSecurity(...args),
   sql: {

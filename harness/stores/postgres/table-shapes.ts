@@ -3,6 +3,7 @@ import type { TableShape } from "../../probes/tables/change-log.ts";
 import { withGuessedReferences } from "../guessed-references.ts";
 import type { Cell } from "../written-row.ts";
 import type { ValueForm } from "./plain-values.ts";
+import { WRITE_LOG } from "./restored-schema.ts";
 import type { PostgresSession } from "./session.ts";
 
 export interface StoredTable {
@@ -47,7 +48,7 @@ const TABLES = `
       from pg_constraint join pg_attribute on attrelid = conrelid and conkey = array[attnum]
       where conrelid = t.oid and contype = 'f') as foreign_keys
   from pg_class t join pg_namespace on pg_namespace.oid = relnamespace
-  where relkind = 'r' and nspname !~ '^pg_' and nspname not in ('information_schema', 'idemproof_faults')`;
+  where relkind = 'r' and nspname !~ '^(pg_|${WRITE_LOG})' and nspname not in ('information_schema', 'idemproof_faults')`;
 
 interface Row {
   readonly stored: string;

@@ -1,6 +1,6 @@
 /** The SQLite files of a folder as one store, because a service may create one at any time. */
 import { statSync } from "node:fs";
-import { messageOf } from "../../core/fail.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { readJoined, writeJoined } from "../joined-state.ts";
 import { namedStore } from "../named-store.ts";
@@ -12,6 +12,7 @@ interface Options {
   readonly owners: Map<string, string>;
   readonly signal: AbortSignal;
   readonly scratch: string | undefined;
+  readonly logsWrites: boolean;
 }
 
 export class FoundDatabases implements RestorableStore {
@@ -56,15 +57,16 @@ export class FoundDatabases implements RestorableStore {
   }
 
   async #open(path: string, name: string): Promise<RestorableStore | null> {
-    const { owners, signal, scratch } = this.#options;
-    const store = namedStore(name, new RestorableFile(path, signal, scratch), owners);
+    const { owners, signal, scratch, logsWrites } = this.#options;
+    const store = namedStore(name, new RestorableFile(path, signal, scratch, logsWrites), owners);
     try {
       await store.read();
       return store;
     } catch (error) {
       await store[Symbol.asyncDispose]();
-      const fix = "check that another process can open the file while the service runs";
-      this.#failures.set(path, `${name} is not restored, because Idemproof ${messageOf(error)}: ${fix}`);
+      const fix =
+        error instanceof Failure ? "" : ": check that another process can open the file while the service runs";
+      this.#failures.set(path, `${name} is not restored, because Idemproof ${messageOf(error)}${fix}`);
       return null;
     }
   }

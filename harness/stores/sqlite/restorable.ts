@@ -1,79 +1,84 @@
 /** Restores a SQLite file with statements, because its service would not notice that the file was replaced. */
 import { statSync } from "node:fs";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
-import { rowsOf } from "../../model/run/table-state.ts";
-import { editedRows, RESTORE_LOCK_MS } from "../restoring.ts";
+import { editedRows, RESTORE_LOCK_MS, WATCH_TRIES_MAX, worthWatching } from "../restoring.ts";
 import { sqlText } from "../written-row.ts";
 import { headOf } from "./file-copy.ts";
-import type { TextRow } from "./file-process.ts";
-import { contentOf, inserting, type SavedTable, SCHEMA, SEQUENCES, savedTable, tablesIn } from "./saved-table.ts";
+import { SEQUENCES } from "./restored-schema.ts";
+import { rewriting } from "./saved-table.ts";
+import { type Saved, StateReader } from "./state-reader.ts";
 import { quoted } from "./table-shapes.ts";
 import { WatchedFile } from "./watched-file.ts";
+import { forgetting, NOTE, watching } from "./write-log.ts";
 
-type Saved = ReadonlyMap<string, SavedTable>;
-
-const TRIGGERS = "select name, sql from watched.sqlite_schema where type = 'trigger'";
-const COUNTED = "select name from watched.sqlite_schema where type = 'table' and sql like '%autoincrement%'";
 /** Two writes within this time may give a file the same time. */
 const FILE_CLOCK_MS = 20;
 
 export class RestorableFile implements RestorableStore {
   readonly #path: string;
   readonly #file: WatchedFile;
+  readonly #reader: StateReader;
   #version: string | null = null;
-  #saved: Saved = new Map();
-  #counters: StoreState["counters"] = new Map();
-  #triggers: readonly TextRow[] = [];
+  #watchTriesLeft: number;
 
-  /** `scratch`: the scratch folder of the replicas that use the file. */
-  constructor(path: string, signal: AbortSignal, scratch?: string) {
+  /** `scratch`: the scratch folder of the replicas that use the file. `logsWrites`: large tables get triggers. */
+  constructor(path: string, signal: AbortSignal, scratch?: string, logsWrites = false) {
     this.#path = path;
     this.#file = new WatchedFile(path, signal, { timeoutMs: RESTORE_LOCK_MS, scratch });
+    this.#reader = new StateReader(this.#file);
+    this.#watchTriesLeft = logsWrites ? WATCH_TRIES_MAX : 0;
   }
 
   async read(): Promise<StoreState> {
+    const hasChanged = (version: string | null): boolean => version === null || version !== this.#version;
+    // A file that the service only reads stays as it is.
+    if (hasChanged(versionOf(this.#path))) await this.#watchLargeTables();
     const version = versionOf(this.#path);
-    if (version === null || version !== this.#version) await this.#readFile();
+    if (hasChanged(version)) await this.#reader.read();
     this.#version = version;
-    return { tables: shownOf(this.#saved), counters: this.#counters, hidden: this.#saved };
+    const { saved, counters } = this.#reader;
+    return { tables: shownOf(saved), counters, hidden: saved };
   }
 
   async write({ tables, counters, hidden = new Map() }: StoreState): Promise<void> {
     const saved = hidden as Saved;
-    const edited = editedRows(shownOf(saved), tables);
-    await this.read();
-    const ofTables = [...this.#saved.values()].flatMap(({ name, content }) => {
-      const wanted = tables.get(name)?.rows.size === 0 ? undefined : saved.get(name);
-      const isSame = (wanted?.content ?? "") === content && !rowsOf(wanted?.state).some((row) => edited.has(row));
-      if (isSame || name === SEQUENCES) return [];
-      return [`delete from watched.${quoted(name)}`, ...(wanted === undefined ? [] : inserting(wanted, edited))];
+    const present = await this.read();
+    const { schema, anchor } = this.#reader;
+    const ofTables = [...this.#reader.saved.values()].flatMap((table) => {
+      if (table.name === SEQUENCES) return [];
+      const wanted = tables.get(table.name)?.rows.size === 0 ? undefined : saved.get(table.name);
+      return rewriting(table, wanted, editedRows(new Map(wanted && [[table.name, wanted.state]]), tables));
     });
-    if (ofTables.length === 0 && [...this.#counters].every(([name, next]) => next === (counters.get(name) ?? 1n)))
+    if (ofTables.length === 0 && [...present.counters].every(([name, next]) => next === (counters.get(name) ?? 1n)))
       return;
     // No statement switches triggers off.
+    const triggers = schema.triggers.filter(({ name }) => !name.startsWith(NOTE));
     await this.#file.write([
-      ...this.#triggers.map(([name]) => `drop trigger watched.${quoted(String(name))}`),
+      ...triggers.map(({ name }) => `drop trigger watched.${quoted(name)}`),
       ...ofTables,
-      ...(this.#saved.has(SEQUENCES) ? setting(counters) : []),
-      ...this.#triggers.map(([, sql]) => String(sql).replace(/^create trigger /i, "$&watched.")),
+      ...(this.#reader.saved.has(SEQUENCES) ? setting(counters) : []),
+      ...triggers.map(({ sql }) => sql.replace(/^create trigger /i, "$&watched.")),
+      ...(anchor ? [forgetting(anchor)] : []),
     ]);
+    this.#reader.noteSchemaChanges(2 * triggers.length);
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#file[Symbol.asyncDispose]();
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#reader[Symbol.dispose]();
+    const own = this.#reader.schema.triggers.filter(({ name }) => name.startsWith(NOTE));
+    const dropping = own.map(({ name }) => `drop trigger if exists watched.${quoted(name)}`);
+    // A trigger that stays does no harm, and ends with the file.
+    if (own.length > 0) await this.#file.write(dropping).catch(() => undefined);
+    await this.#file[Symbol.asyncDispose]();
   }
 
-  async #readFile(): Promise<void> {
-    const [schema = [], triggers = [], counted = []] = await this.#file.read([SCHEMA, TRIGGERS, COUNTED]);
-    const tables = tablesIn(schema);
-    const contents = await this.#file.read(tables.map(contentOf));
-    const saved = tables.map((table, at) =>
-      savedTable(table, contents[at]?.[0]?.[0] ?? "", this.#saved.get(table.name)),
-    );
-    this.#saved = new Map(saved.map((table) => [table.name, table]));
-    this.#triggers = triggers;
-    const last = new Map(rowsOf(this.#saved.get(SEQUENCES)?.state).map(({ name, seq }) => [name, seq]));
-    this.#counters = new Map(counted.map(([name]) => [String(name), BigInt(last.get(name) ?? 0) + 1n]));
+  async #watchLargeTables(): Promise<void> {
+    const { unwatched, saved } = this.#reader;
+    const large = worthWatching(unwatched, ({ name }) => saved.get(name)?.exact.size ?? 0);
+    if (large.length === 0 || this.#watchTriesLeft === 0) return;
+    this.#watchTriesLeft -= 1;
+    // If the service holds the lock, the tables are read whole once more.
+    await this.#file.write(watching(large)).catch(() => undefined);
   }
 }
 

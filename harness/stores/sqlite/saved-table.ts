@@ -1,97 +1,121 @@
 /** One table in a checkpoint. A value in SQLite has its own type, so each row is also kept as SQL literals. */
 import { grouped } from "../../core/grouped.ts";
+import { differingIds, editsOf, type Rows, withEdits } from "../../model/run/layered-rows.ts";
 import type { Row, TableState } from "../../model/run/store-state.ts";
-import { cellOf, rowsOf, tableOf } from "../../model/run/table-state.ts";
-import { typesOf } from "../column-types.ts";
+import { cellOf, tableOf, withRowMap, withRows } from "../../model/run/table-state.ts";
+import type { SharedRows } from "../restoring.ts";
 import { sqlText } from "../written-row.ts";
-import type { TextRow } from "./file-process.ts";
+import type { RestoredTable } from "./restored-schema.ts";
 import { quoted } from "./table-shapes.ts";
 
-export interface RestoredTable {
-  readonly name: string;
-  /** Without generated columns. */
-  readonly columns: readonly string[];
-  readonly key: readonly string[];
-  readonly unique: readonly string[];
-  readonly types: TableState["types"];
-  readonly hasRowid: boolean;
-  /** It holds the index of a virtual table, or the automatic ids. It is restored, but not compared. */
-  readonly isInternal: boolean;
-}
-
 export interface SavedTable extends RestoredTable {
-  /** What `contentOf` gave. */
-  readonly content: string;
+  /** What `contentOf` gave for all rows. Null: the log has shown a write since. */
+  readonly content: string | null;
+  /** By rowid, or else by position. Each row has only `cells`, which is its part of the content. */
+  readonly exact: Rows;
   readonly state: TableState;
 }
 
-export const SEQUENCES = "sqlite_sequence";
-
-export const SCHEMA = String.raw`select t.name, c.name, c.pk, t.wr, t.type, c.type,
-    exists(select 1 from pragma_foreign_key_list(t.name, 'watched') f where f."from" = c.name),
-    exists(select 1 from pragma_index_list(t.name, 'watched') i, pragma_index_info(i.name, 'watched') k
-      where i."unique" and i.origin <> 'pk' and k.name = c.name)
-  from (select * from pragma_table_list where schema = 'watched' and type in ('table', 'shadow')
-    and (name not like 'sqlite\_%' escape '\' or name = '${SEQUENCES}') and name <> 'idemproof_writes') t,
-  pragma_table_info(t.name, 'watched') c order by t.name, c.cid`;
-
-export function tablesIn(schema: readonly TextRow[]): readonly RestoredTable[] {
-  return [...grouped(schema, ([table]) => String(table))].map(([name, own]) => ({
-    name,
-    columns: own.map(([, column]) => String(column)),
-    key: own.flatMap(([, column, place]) => (place === "0" ? [] : String(column))),
-    unique: own.flatMap((row) => (row.at(-1) === "1" ? String(row[1]) : [])),
-    types: typesOf(
-      own.map(([, column, , , , type, refers]) => ({
-        name: String(column),
-        type: type ?? "",
-        isReference: refers === "1",
-      })),
-    ),
-    hasRowid: own[0]?.[3] === "0",
-    isInternal: own[0]?.[4] === "shadow" || name === SEQUENCES,
-  }));
-}
-
-/** A query for all rows as one text. A text value is `T` and its bytes in hexadecimal, and any other is its literal. */
-export function contentOf(table: RestoredTable): string {
+/** A query for the rows as one text. A text value is `T` and its bytes in hexadecimal, and any other is its literal. */
+export function contentOf(table: RestoredTable, condition = "true"): string {
   const cells = storedColumns(table).map(
     (name) => `iif(typeof(${name}) = 'text', 'T' || hex(${name}), quote(${name}))`,
   );
-  return `select group_concat(${cells.join(" || ',' || ")}, ';') from watched.${quoted(table.name)} not indexed`;
+  return `select group_concat(${cells.join(" || ',' || ")}, ';') from watched.${quoted(table.name)} not indexed where ${condition}`;
 }
 
-export function savedTable(table: RestoredTable, content: string, before: SavedTable | undefined): SavedTable {
+export function savedTable(
+  table: RestoredTable,
+  content: string,
+  before: SavedTable | undefined,
+  shared: SharedRows,
+): SavedTable {
   if (before?.content === content) return before;
-  const rows = cellsIn(content).map((cells) =>
-    Object.fromEntries(table.columns.map((column, at) => [column, textOf(cells[at] ?? "NULL")])),
-  );
-  return { ...table, content, state: tableOf(rows, table.key, before?.state, table.types, table.unique) };
+  const exact = exactIn(table, content);
+  const rows = [...exact.values()].map((one) => rowOf(table, one));
+  const state = tableOf(rows, table.key, before?.state, table.types, table.unique);
+  return {
+    ...table,
+    content,
+    exact: shared.of(`exact ${table.name}`, exact),
+    state: withRowMap(state, shared.of(`shown ${table.name}`, state.rows)),
+  };
 }
 
-export function inserting(table: SavedTable, edited: ReadonlyMap<Row, Row>): readonly string[] {
-  const rows = rowsOf(table.state);
-  const values = cellsIn(table.content).map((cells, n) => {
-    const row = rows[n] ?? {};
-    const literals = cells.map((cell, at) => {
-      const column = table.columns[at] ?? "";
-      const [text, isText] = [edited.get(row)?.[column], cell.startsWith("T")];
-      if (typeof text === "string" && text !== row[column]) return isText ? sqlText(text) : text;
-      return isText ? `cast(x'${cell.slice(1)}' as text)` : cell;
-    });
-    return `(${literals})`;
+/** `content` has those of the rows with these rowids that still exist. */
+export function withWritten(table: SavedTable, rowids: readonly string[], content: string): SavedTable {
+  const present = exactIn(table, content);
+  const exact = withEdits(
+    table.exact,
+    rowids.map((rowid) => [rowid, present.get(rowid)]),
+  );
+  const ids = differingIds(table.exact, exact);
+  const among = (rows: Rows): readonly Row[] =>
+    ids.map((id) => rows.get(id)).flatMap((one): readonly Row[] => (one === undefined ? [] : [rowOf(table, one)]));
+  if (ids.length === 0) return table;
+  return { ...table, content: null, exact, state: withRows(table.state, among(table.exact), among(exact)) };
+}
+
+/** Statements that make the table as wanted. `edited`: rows of its state, and what they must be instead. */
+export function rewriting(
+  present: SavedTable,
+  wanted: SavedTable | undefined,
+  edited: ReadonlyMap<Row, Row>,
+): readonly string[] {
+  const table = `watched.${quoted(present.name)}`;
+  if (wanted === undefined) return present.exact.size === 0 ? [] : [`delete from ${table}`];
+  const edits = editsByRowid(wanted, edited);
+  const differing = new Set([...differingIds(present.exact, wanted.exact), ...edits.keys()]);
+  if (differing.size === 0) return [];
+  const isPart = present.hasRowid && wanted.hasRowid;
+  const values = [...(isPart ? differing : wanted.exact.keys())].flatMap((id) => {
+    const exact = wanted.exact.get(id);
+    return exact === undefined ? [] : `(${literalsOf(wanted, exact, edits.get(id))})`;
   });
-  return rows.length === 0
-    ? []
-    : [`insert into watched.${quoted(table.name)} (${storedColumns(table)}) values ${values}`];
+  return [
+    `delete from ${table} where ${isPart ? `_rowid_ in (${[...differing]})` : "true"}`,
+    ...(values.length > 0 ? [`insert into ${table} (${storedColumns(wanted)}) values ${values}`] : []),
+  ];
+}
+
+function editsByRowid(table: SavedTable, edited: ReadonlyMap<Row, Row>): ReadonlyMap<string, Row> {
+  const open = grouped([...edited], ([row]) => JSON.stringify(row));
+  const found = new Map<string, Row>();
+  // Mostly the times of recent rows are moved.
+  for (const some of [editsOf(table.exact), table.exact])
+    for (const [id, exact] of some) {
+      if (found.size === edited.size) return found;
+      const same = exact === undefined || found.has(id) ? undefined : open.get(JSON.stringify(rowOf(table, exact)));
+      const [, now] = (same as [Row, Row][] | undefined)?.pop() ?? [];
+      if (now !== undefined) found.set(id, now);
+    }
+  return found;
+}
+
+function literalsOf(table: RestoredTable, exact: Row, edited: Row | undefined): readonly string[] {
+  return cellsIn(exact).map((cell, at) => {
+    const [text, isText] = [edited?.[table.columns[at] ?? ""], cell.startsWith("T")];
+    if (typeof text === "string" && text !== textOf(cell)) return isText ? sqlText(text) : text;
+    return isText ? `cast(x'${cell.slice(1)}' as text)` : cell;
+  });
 }
 
 function storedColumns({ columns, hasRowid }: RestoredTable): readonly string[] {
   return [...columns.map(quoted), ...(hasRowid ? ["_rowid_"] : [])];
 }
 
-function cellsIn(content: string): readonly (readonly string[])[] {
-  return content === "" ? [] : content.split(";").map((row) => row.split(","));
+function exactIn({ hasRowid }: RestoredTable, content: string): Rows {
+  const idOf = (cells: string, at: number): string => (hasRowid ? cells.slice(cells.lastIndexOf(",") + 1) : String(at));
+  return new Map((content === "" ? [] : content.split(";")).map((cells, at) => [idOf(cells, at), { cells }]));
+}
+
+function rowOf({ columns }: RestoredTable, exact: Row): Row {
+  const cells = cellsIn(exact);
+  return Object.fromEntries(columns.map((column, at) => [column, textOf(cells[at] ?? "NULL")]));
+}
+
+function cellsIn(exact: Row): readonly string[] {
+  return String(exact["cells"]).split(",");
 }
 
 function textOf(cell: string): string | null {

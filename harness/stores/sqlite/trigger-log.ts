@@ -24,8 +24,8 @@ import type { WatchedFile } from "./watched-file.ts";
  * SQLite has not used this table since 2011, but migration tools still know its name and leave it alone. They would drop
  * or report any other table when the service starts again. `drop table` expects the columns `tbl` and `idx` in it.
  */
-const LOG = "sqlite_stat2";
-const CREATE = `create table if not exists watched.${LOG} (position integer primary key, tbl, idx, source, kind, day, old, new)`;
+export const LOG = "sqlite_stat2";
+export const CREATE_LOG = `create table if not exists watched.${LOG} (position integer primary key, tbl, idx, source, kind, day, old, new)`;
 const TRIGGER = "idemproof_log";
 const POSITION = `select coalesce(max(position), 0) from watched.${LOG}`;
 const TRIGGERS = `select name from watched.sqlite_schema where type = 'trigger' and name glob '${TRIGGER}_*'`;
@@ -48,7 +48,7 @@ export async function openTriggerLog(file: WatchedFile, isEndless = false): Prom
   const statements = tables.flatMap((table, source) => loggingOf(table, source, beyondLimit[source]?.length === 1));
   const [triggers = []] = await file.read([TRIGGERS]);
   const earlier = triggers.map(([name]) => `drop trigger watched.${name}`);
-  await file.write([CREATE, `delete from watched.${LOG}`, ...earlier, ...statements]);
+  await file.write([CREATE_LOG, `delete from watched.${LOG}`, ...earlier, ...statements]);
   return new TriggerLog(file, tables, isEndless);
 }
 

@@ -1,4 +1,6 @@
 /** The state of all stores of a run at one moment, and the rows in which two such states differ. */
+import { differingIds } from "../../../model/run/layered-rows.ts";
+import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 
 export interface Checkpoint {
@@ -16,8 +18,6 @@ export interface ChangedRow {
   readonly after: Row | undefined;
 }
 
-const texts = new WeakMap<TableState, string>();
-
 export function tablesIn({ states }: Checkpoint): ReadonlyMap<string, TableState> {
   return new Map(states.flatMap(({ tables }) => [...tables]));
 }
@@ -26,20 +26,17 @@ export function changedRows(from: Checkpoint, to: Checkpoint): readonly ChangedR
   const [old, now] = [tablesIn(from), tablesIn(to)];
   return [...new Map([...old, ...now])].flatMap(([place, table]) => {
     const [before, after] = [old.get(place)?.rows, now.get(place)?.rows];
-    if (before === after) return [];
-    return [...new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])])]
-      .map((id) => ({ place, table, id, before: before?.get(id), after: after?.get(id) }))
-      .filter((row) => row.before !== row.after && JSON.stringify(row.before) !== JSON.stringify(row.after));
+    return differingIds(before, after).map((id) => ({
+      place,
+      table,
+      id,
+      before: before?.get(id),
+      after: after?.get(id),
+    }));
   });
 }
 
 /** Is this text anywhere in the stores? */
 export function holds({ states }: Checkpoint, text: string): boolean {
-  return states.some(({ tables }) => [...tables.values()].some((table) => textOf(table).includes(text)));
-}
-
-function textOf(table: TableState): string {
-  const text = texts.get(table) ?? JSON.stringify([...table.rows].map(([id, row]) => [id, ...Object.values(row)]));
-  texts.set(table, text);
-  return text;
+  return states.some(({ tables }) => [...tables.values()].some(({ rows }) => hasText(rows, text)));
 }

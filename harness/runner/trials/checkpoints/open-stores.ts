@@ -17,10 +17,14 @@ export interface OpenedStores {
   readonly uncompared: readonly string[];
 }
 
-/** Call it before the first request that a checkpoint is to hold. With `rights`, the service obeys its row security. */
+/**
+ * Call it before the first request that a checkpoint is to hold. With `rights`, the service obeys its row security.
+ * `logsWrites`: large tables get triggers, which make checkpoints fast, and the writes of the service a little slower.
+ */
 export async function openStores(
   { running, target, signal }: Pick<Stage, "running" | "target" | "signal">,
   rights?: UserRights,
+  logsWrites = true,
 ): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
   const refused: string[] = [];
@@ -39,7 +43,10 @@ export async function openStores(
     const urls = new Map<string, string>();
     for (const [name, url] of Object.entries(running.databases))
       urls.set(name, (await rights?.limit(name, url, { running, target, signal })) ?? url);
-    for (const [name, url] of urls) await add(name, (await storeAt(url)?.restorable?.(url, signal)) ?? NO_SUPPORT);
+    for (const [name, url] of urls) {
+      const mayLog = logsWrites && running.ownServers?.includes(name);
+      await add(name, (await storeAt(url)?.restorable?.(url, signal, mayLog)) ?? NO_SUPPORT);
+    }
     for (const [name, url] of urls) {
       const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
       if (!list) continue;
@@ -50,7 +57,7 @@ export async function openStores(
     }
     for (const standIn of standIns) await add(standIn.name, standIn.restorable());
     if (running.broker !== null) await add("RabbitMQ", running.broker.restorable());
-    const options = { ignored: target.file.tables?.ignore ?? [], owners, signal };
+    const options = { ignored: target.file.tables?.ignore ?? [], owners, signal, logsWrites };
     folders.push(...folderStores(running, options), ...(await containerStores(running, options)));
     stores.push(...folders.map(({ store }) => store));
     for (const { store } of folders) await store.read();

@@ -1,5 +1,7 @@
 /** Reads and moves the times in stored values. A lease that is made older runs out without a wait. */
+import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
+import { withRowMap } from "../../../model/run/table-state.ts";
 
 /** ISO 8601 or SQL, or a count of seconds or their parts since 1970. */
 export const TIME =
@@ -39,7 +41,8 @@ export function withShiftedTimes(state: StoreState, shift: TimeShift): StoreStat
 
 function shiftedTable(name: string, table: TableState, old: TableState | undefined, shift: TimeShift): TableState {
   if (table === old || table.dependency !== undefined) return table;
-  const changed = [...table.rows].flatMap(([id, row]): (readonly [string, Row])[] => {
+  const changed = differingIds(old?.rows, table.rows).flatMap((id): (readonly [string, Row])[] => {
+    const row = table.rows.get(id) ?? {};
     const cells = Object.entries(row).flatMap(([column, value]) => {
       if (value === null || value === old?.rows.get(id)?.[column] || isIdentity(table, column)) return [];
       const pattern = shift.isDeep && value.startsWith("{") ? TIME_IN_JSON : WHOLE_TIME;
@@ -51,7 +54,7 @@ function shiftedTable(name: string, table: TableState, old: TableState | undefin
     });
     return cells.length === 0 ? [] : [[id, { ...row, ...Object.fromEntries(cells) }]];
   });
-  return changed.length === 0 ? table : { ...table, rows: new Map([...table.rows, ...changed]) };
+  return withRowMap(table, withEdits(table.rows, changed));
 }
 
 /** Empty unless a field of a document has its value there. A name with digits may be data. */

@@ -1,6 +1,7 @@
 /** Finds the secrets in the paths of one recording. Its earlier messages and its stores show more than a path alone. */
 import { unescape as percentDecoded } from "node:querystring";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
+import { hasText } from "../../../model/run/row-search.ts";
 import { allSecretsIn, type HttpMessage } from "../../../model/target/message-secrets.ts";
 import { MAY_TAKE_TOKEN, secretsInPath } from "../../../model/target/path-secrets.ts";
 import { isPlainNumberName, isTokenField } from "../../../model/target/secret-names.ts";
@@ -51,6 +52,7 @@ export class PathTokens {
 function isStoredToken(value: string, state: Checkpoint): boolean {
   if (value.length < STORED_CHARACTERS_MIN) return false;
   return [...tablesIn(state).values()].some(({ rows }) => {
+    if (!hasText(rows, JSON.stringify(value))) return false;
     const columns = Object.keys(rows.values().next().value ?? {}).filter(isTokenField);
     return columns.some((column) => [...rows.values()].some((row) => row[column] === value));
   });

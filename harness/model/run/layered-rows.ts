@@ -1,0 +1,162 @@
+/**
+ * The versions of a large table share their rows. Each is the first version and the edits since then, so an edit and a
+ * comparison cost as much as the rows that differ.
+ */
+import type { Row } from "./store-state.ts";
+
+export type Rows = ReadonlyMap<string, Row>;
+/** Undefined: the row is deleted. */
+export type RowEdit = readonly [id: string, row: Row | undefined];
+
+interface Edit {
+  readonly row: Row | undefined;
+  /** Counts the ids in the order of their first edits. */
+  readonly order: number;
+}
+
+type Leaf = ReadonlyMap<string, Edit>;
+/** By two digits of the hash of an id. An edit copies only its own branch and leaf. */
+type Tree = readonly (readonly (Leaf | undefined)[] | undefined)[];
+
+const WIDTH = 64;
+/** Up to this size, a copy is as cheap. */
+const COPIED_ROWS_MAX = 300;
+const NO_ROWS: Rows = new Map();
+
+class LayeredRows implements Rows {
+  readonly first: Rows;
+  readonly tree: Tree;
+  readonly size: number;
+  readonly nextOrder: number;
+
+  constructor(first: Rows, tree: Tree, size: number, nextOrder: number) {
+    this.first = first;
+    this.tree = tree;
+    this.size = size;
+    this.nextOrder = nextOrder;
+  }
+
+  get(id: string): Row | undefined {
+    const edit = editIn(this.tree, id);
+    return edit === undefined ? this.first.get(id) : edit.row;
+  }
+
+  has(id: string): boolean {
+    return this.get(id) !== undefined;
+  }
+
+  /** In the order of the first version. New rows follow. */
+  *entries(): MapIterator<[string, Row]> {
+    const edits = new Map(editsOf(this));
+    for (const [id, first] of this.first) {
+      const row = edits.has(id) ? edits.get(id) : first;
+      if (row !== undefined) yield [id, row];
+    }
+    for (const [id, row] of edits) if (row !== undefined && !this.first.has(id)) yield [id, row];
+  }
+
+  *keys(): MapIterator<string> {
+    for (const [id] of this) yield id;
+  }
+
+  *values(): MapIterator<Row> {
+    for (const [, row] of this) yield row;
+  }
+
+  forEach(visit: (row: Row, id: string, rows: Rows) => void): void {
+    for (const [id, row] of this) visit(row, id, this);
+  }
+
+  [Symbol.iterator](): MapIterator<[string, Row]> {
+    return this.entries();
+  }
+}
+
+/** Returns `rows` itself if the edits change nothing. */
+export function withEdits(rows: Rows, all: Iterable<RowEdit>): Rows {
+  const edits = [...new Map(all)].filter(([id, row]) => !isSameRow(row, rows.get(id)));
+  if (edits.length === 0) return rows;
+  if (rows.size > COPIED_ROWS_MAX) return layered(rows, edits);
+  const copy = new Map(rows);
+  for (const [id, row] of edits) row === undefined ? copy.delete(id) : copy.set(id, row);
+  return copy;
+}
+
+/** The ids whose rows differ, or that only one side has. Those of `from` come first. */
+export function differingIds(from: Rows = NO_ROWS, to: Rows = NO_ROWS): readonly string[] {
+  if (from === to) return [];
+  const ids: string[] = [];
+  if (firstOf(from) === firstOf(to)) {
+    const edited = new Set([...editsBeside(from, to), ...editsBeside(to, from)].map(([id]) => id));
+    const differing = [...edited].filter((id) => !isSameRow(from.get(id), to.get(id)));
+    return [...differing.filter((id) => from.has(id)), ...differing.filter((id) => !from.has(id))];
+  }
+  for (const [id, row] of from) if (!isSameRow(row, to.get(id))) ids.push(id);
+  for (const id of to.keys()) if (!from.has(id)) ids.push(id);
+  return ids;
+}
+
+/** The version that all later ones share. */
+export function firstOf(rows: Rows): Rows {
+  return rows instanceof LayeredRows ? rows.first : rows;
+}
+
+/** What differs from the first version. */
+export function editsOf(rows: Rows): readonly RowEdit[] {
+  return editsBeside(rows, NO_ROWS);
+}
+
+export function isSameRow(row: Row | undefined, other: Row | undefined): boolean {
+  if (row === other || row === undefined || other === undefined) return row === other;
+  const columns = Object.keys(row);
+  return columns.length === Object.keys(other).length && columns.every((column) => row[column] === other[column]);
+}
+
+function layered(rows: Rows, edits: readonly RowEdit[]): Rows {
+  const [first, old] = [firstOf(rows), treeOf(rows)];
+  const tree = [...old];
+  let [size, nextOrder] = [rows.size, rows instanceof LayeredRows ? rows.nextOrder : 0];
+  for (const [id, row] of edits) {
+    const [high, low] = digitsOf(id);
+    const branch = (tree[high] === old[high] ? [...(old[high] ?? [])] : tree[high]) as (Leaf | undefined)[];
+    const leaf = (branch[low] === old[high]?.[low] ? new Map(branch[low]) : branch[low]) as Map<string, Edit>;
+    [tree[high], branch[low]] = [branch, leaf];
+    size += Number(row !== undefined) - Number(rows.has(id));
+    if (isSameRow(row, first.get(id))) leaf.delete(id);
+    else leaf.set(id, { row, order: leaf.get(id)?.order ?? nextOrder++ });
+  }
+  const isEdited = tree.some((branch) => branch?.some((leaf) => leaf?.size));
+  return isEdited ? new LayeredRows(first, tree, size, nextOrder) : first;
+}
+
+/** The edits in the leaves that `other` does not share, in their order. */
+function editsBeside(rows: Rows, other: Rows): readonly RowEdit[] {
+  const theirs = treeOf(other);
+  const found: (readonly [string, Edit])[] = [];
+  for (const [high, branch = []] of treeOf(rows).entries())
+    if (branch !== theirs[high])
+      for (const [low, leaf = []] of branch.entries())
+        if (leaf !== theirs[high]?.[low]) for (const one of leaf) found.push(one);
+  return found.sort(([, a], [, b]) => a.order - b.order).map(([id, { row }]) => [id, row]);
+}
+
+function treeOf(rows: Rows): Tree {
+  return rows instanceof LayeredRows ? rows.tree : [];
+}
+
+function editIn(tree: Tree, id: string): Edit | undefined {
+  const [high, low] = digitsOf(id);
+  return tree[high]?.[low]?.get(id);
+}
+
+function digitsOf(id: string): readonly [number, number] {
+  const hash = hashOf(id, 0, id.length);
+  return [hash % WIDTH, Math.floor(hash / WIDTH) % WIDTH];
+}
+
+/** FNV-1a of a part of a text, with its high bits mixed into the low ones. */
+export function hashOf(text: string, from: number, to: number): number {
+  let hash = 0x811c9dc5;
+  for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return (hash ^ (hash >>> 15)) >>> 0;
+}

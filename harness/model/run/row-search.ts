@@ -1,0 +1,88 @@
+/** Looks for a text in the rows of a table. The versions of a large table share one index. */
+import { editsOf, firstOf, hashOf, type Rows } from "./layered-rows.ts";
+import type { Row } from "./store-state.ts";
+
+/** The rows of one page are searched as one text. */
+const PAGE_ROWS = 256;
+const BLOCK_CHARACTERS = 8;
+/** A shorter text may lie across two blocks, and fill neither. */
+const FILTERED_CHARACTERS_MIN = 2 * BLOCK_CHARACTERS - 1;
+const REMEMBERED_MAX = 10_000;
+
+interface Page {
+  readonly ids: readonly string[];
+  readonly text: string;
+}
+
+const indexes = new WeakMap<Rows, TextIndex>();
+const editedTexts = new WeakMap<Row, string>();
+
+/** In a row's id or in a value, as JSON writes them. So a text in quotes finds only whole values. */
+export function hasText(rows: Rows, text: string): boolean {
+  if (rows.size === 0) return false;
+  const first = firstOf(rows);
+  const index = indexes.get(first) ?? new TextIndex(first);
+  indexes.set(first, index);
+  const isInFirst = ({ ids }: Page): boolean =>
+    rows === first || ids.some((id) => rows.get(id) === first.get(id) && textOf(id, first.get(id)).includes(text));
+  return (
+    index.pagesWith(text).some(isInFirst) ||
+    editsOf(rows).some(([id, row]) => row !== undefined && editedText(id, row).includes(text))
+  );
+}
+
+class TextIndex {
+  readonly #pages: Page[] = [];
+  /** A bit for the hash of each block of each page. Most texts are new ids, and it shows at once that no page has them. */
+  readonly #blocks: Uint8Array;
+  readonly #found = new Map<string, readonly Page[]>();
+
+  constructor(rows: Rows) {
+    const all = [...rows.keys()];
+    for (let from = 0; from < all.length; from += PAGE_ROWS) {
+      const ids = all.slice(from, from + PAGE_ROWS);
+      this.#pages.push({ ids, text: ids.map((id) => textOf(id, rows.get(id))).join() });
+    }
+    const filtered = this.#pages.length > 1 ? this.#pages : [];
+    // With 32 bits for each block.
+    this.#blocks = new Uint8Array(filtered.reduce((sum, { text }) => sum + text.length, 0) >>> 1);
+    for (const { text } of filtered)
+      for (let at = 0; at + BLOCK_CHARACTERS <= text.length; at += BLOCK_CHARACTERS) {
+        const bit = this.#bitOf(text, at);
+        this.#blocks[bit >>> 3] = (this.#blocks[bit >>> 3] ?? 0) | (1 << (bit & 7));
+      }
+  }
+
+  pagesWith(text: string): readonly Page[] {
+    if (!this.#mayHave(text)) return [];
+    const pages = this.#found.get(text) ?? this.#pages.filter((page) => page.text.includes(text));
+    if (this.#blocks.length > 0 && this.#found.size < REMEMBERED_MAX) this.#found.set(text, pages);
+    return pages;
+  }
+
+  /** Wherever the text begins in a page, its whole blocks begin at one of these offsets. */
+  #mayHave(text: string): boolean {
+    if (this.#blocks.length === 0 || text.length < FILTERED_CHARACTERS_MIN) return true;
+    return Array.from({ length: BLOCK_CHARACTERS }).some((_, offset) => {
+      for (let at = offset; at + BLOCK_CHARACTERS <= text.length; at += BLOCK_CHARACTERS) {
+        const bit = this.#bitOf(text, at);
+        if (((this.#blocks[bit >>> 3] ?? 0) & (1 << (bit & 7))) === 0) return false;
+      }
+      return true;
+    });
+  }
+
+  #bitOf(text: string, at: number): number {
+    return hashOf(text, at, at + BLOCK_CHARACTERS) % (this.#blocks.length * 8);
+  }
+}
+
+function editedText(id: string, row: Row): string {
+  const text = editedTexts.get(row) ?? textOf(id, row);
+  editedTexts.set(row, text);
+  return text;
+}
+
+function textOf(id: string, row: Row = {}): string {
+  return JSON.stringify([id, ...Object.values(row)]);
+}

@@ -1,0 +1,102 @@
+/**
+ * A trigger notes each version of a row that is written or removed in a large table, so that a checkpoint need not scan
+ * that table. The note commits with the write. A table whose trigger is missing or was touched is scanned as any other.
+ */
+import { randomBytes } from "node:crypto";
+import { grouped } from "../../core/grouped.ts";
+import { LOGGED_WRITES_MAX, WATCH_TRIES_MAX } from "../restoring.ts";
+import { type RestoredTable, WRITE_LOG } from "./restored-schema.ts";
+import { DatabaseError, type PostgresSession } from "./session.ts";
+
+/** The statements of the service queue behind a lock that is waited for. */
+const LOCK_MS = 100;
+
+export interface LoggedWrites {
+  /** By the id of a table. It stays the same only while the trigger fires for every write. */
+  readonly marks: ReadonlyMap<string, string>;
+  /** By the id of a table. Null: there are too many. */
+  readonly versions: ReadonlyMap<string, readonly string[]> | null;
+}
+
+export class WriteLog implements AsyncDisposable {
+  readonly #session: PostgresSession;
+  /** Of its schema and its triggers. */
+  readonly #name = `${WRITE_LOG}${randomBytes(4).toString("hex")}`;
+  readonly #tries = new Map<string, number>();
+  #isMade = false;
+
+  constructor(session: PostgresSession) {
+    this.#session = session;
+  }
+
+  /** Call it outside of a transaction. */
+  async watch(tables: readonly RestoredTable[]): Promise<void> {
+    for (const { id, stored } of tables) {
+      const tries = (this.#tries.get(id) ?? 0) + 1;
+      this.#tries.set(id, tries);
+      if (tries > WATCH_TRIES_MAX) continue;
+      this.#isMade ||= await this.#tried(this.#making);
+      await this.#tried(`drop trigger if exists ${this.#name} on ${stored};
+        create trigger ${this.#name} after insert or update or delete on ${stored}
+          for each row execute function ${this.#name}.note('${id}');
+        alter table ${stored} enable always trigger ${this.#name}`);
+    }
+  }
+
+  /** What the present transaction sees, and that snapshot did not. */
+  async since(snapshot: string): Promise<LoggedWrites> {
+    if (!this.#isMade) return { marks: new Map(), versions: new Map() };
+    const triggers = await this.#session.query<{ id: string; mark: string }>({
+      name: "triggers",
+      text: `select left(encode(tgargs, 'escape'), -4) as id, string_agg(xmin::text, ' ' order by oid) as mark
+        from pg_trigger where tgname = '${this.#name}' group by 1 having bool_and(tgenabled = 'A')`,
+    });
+    const marks = new Map(triggers.rows.map(({ id, mark }) => [id, mark]));
+    // The service may have dropped the log.
+    if (marks.size === 0) return { marks, versions: new Map() };
+    const { rows } = await this.#session.query<{ id: string; versions: string[] }>({
+      name: "writes",
+      text: `select id, versions from ${this.#name}.writes
+        where xid >= txid_snapshot_xmin($1) and not txid_visible_in_snapshot(xid, $1) limit ${LOGGED_WRITES_MAX}`,
+      values: [snapshot],
+    });
+    const byTable = [...grouped(rows, ({ id }) => id)].map(
+      ([id, own]) => [id, own.flatMap((one) => one.versions)] as const,
+    );
+    return { marks, versions: rows.length === LOGGED_WRITES_MAX ? null : new Map(byTable) };
+  }
+
+  /** A statement that deletes what a reading with this snapshot has seen. */
+  forgetting(snapshot: string): string {
+    return `delete from ${this.#name}.writes where xid < txid_snapshot_xmin('${snapshot}')`;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // What stays does no harm, and ends with the database.
+    if (this.#isMade) await this.#session.query(`drop schema ${this.#name} cascade`).catch(() => undefined);
+  }
+
+  get #making(): string {
+    const versionOf = (row: string): string => `pg_catalog.concat_ws(' ', ${row}.ctid, tg_relid, ${row}.xmin)`;
+    const noting = (...rows: readonly string[]): string =>
+      `insert into ${this.#name}.writes values (pg_catalog.txid_current(), tg_argv[0], array[${rows.map(versionOf)}]);`;
+    return `create schema ${this.#name};
+      create unlogged table ${this.#name}.writes (xid bigint, id text, versions text[]);
+      create index on ${this.#name}.writes (xid);
+      create function ${this.#name}.note() returns trigger security definer language plpgsql as $$ begin
+        case tg_op when 'INSERT' then ${noting("new")} when 'DELETE' then ${noting("old")} else ${noting("old", "new")} end case;
+        return null;
+      end $$`;
+  }
+
+  /** In one transaction. False: the user lacks a right, or the service holds a lock. */
+  async #tried(statements: string): Promise<boolean> {
+    try {
+      await this.#session.query(`set local lock_timeout = ${LOCK_MS}; ${statements}`);
+      return true;
+    } catch (error) {
+      if (error instanceof DatabaseError) return false;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,161 @@
+/** Reads all rows and automatic ids of a SQLite file. Of a table with a log of its writes, it fetches only those rows. */
+import type { StoreState } from "../../model/run/store-state.ts";
+import { rowsOf } from "../../model/run/table-state.ts";
+import { SharedRows, SMALL_TABLE_ROWS } from "../restoring.ts";
+import { RowBudget, type TableSize } from "../row-budget.ts";
+import type { TextRow } from "./file-process.ts";
+import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema, SEQUENCES } from "./restored-schema.ts";
+import { contentOf, type SavedTable, savedTable, withWritten } from "./saved-table.ts";
+import { quoted } from "./table-shapes.ts";
+import type { WatchedFile } from "./watched-file.ts";
+import { type Anchor, anchored, isWatched, LAST_NOTE, writtenSince } from "./write-log.ts";
+
+export type Saved = ReadonlyMap<string, SavedTable>;
+
+/** It counts the changes of the schema. A `vacuum`, which may give rows other rowids, counts too. */
+const SCHEMA_VERSION = "pragma watched.schema_version";
+/** A row is kept as cells, and as literals in hexadecimal. */
+const KEPT_TIMES = { columns: 2, characters: 2 };
+/** Limit for a service that keeps changing its schema. */
+const TRIES_MAX = 5;
+
+export class StateReader implements Disposable {
+  schema: Schema = { mark: "", tables: [], triggers: [], counted: [] };
+  saved: Saved = new Map();
+  /** Undefined: the next reading cannot use the log. */
+  anchor: Anchor | undefined;
+  readonly #file: WatchedFile;
+  readonly #budget = new RowBudget();
+  readonly #shared = new SharedRows();
+  #watched: readonly RestoredTable[] = [];
+  /** Most tables of a large product never get a row, and the query for the content of each would take long to plan. */
+  #unused: ReadonlySet<RestoredTable> = new Set();
+  #version = Number.NaN;
+
+  constructor(file: WatchedFile) {
+    this.#file = file;
+  }
+
+  get counters(): StoreState["counters"] {
+    const last = new Map(rowsOf(this.saved.get(SEQUENCES)?.state).map(({ name, seq }) => [name, seq]));
+    return new Map(this.schema.counted.map((name) => [name, BigInt(last.get(name) ?? 0) + 1n]));
+  }
+
+  /** Those that could have a log, and have none. */
+  get unwatched(): readonly RestoredTable[] {
+    return this.schema.tables.filter((one) => one.hasRowid && !one.isInternal && !this.#watched.includes(one));
+  }
+
+  /** Call it after own statements that have left the schema as it was. */
+  noteSchemaChanges(count: number): void {
+    this.#version += count;
+  }
+
+  async read(): Promise<void> {
+    // The queries fail if a table has gone. Any other error comes again.
+    if (this.schema.mark !== "" && (await this.#readTables().catch(() => false))) return;
+    for (let tries = 0; tries < TRIES_MAX; tries += 1) {
+      await this.#readSchema();
+      if (await this.#readTables()) return;
+    }
+    throw new Error("its schema keeps changing");
+  }
+
+  [Symbol.dispose](): void {
+    this.#budget[Symbol.dispose]();
+  }
+
+  async #readSchema(): Promise<void> {
+    this.anchor = undefined;
+    const schema = await readSchema(this.#file);
+    const counts = await this.#file.read(schema.tables.map(countOf));
+    await this.#budget.admit(schema.tables.map((table, at) => this.#sizeOf(table, Number(valueIn(counts[at])))));
+    const owners = new Map(schema.triggers.map(({ name, table }) => [name, table]));
+    this.#watched = schema.tables.filter((table) => isWatched(table, owners));
+    this.#unused = new Set(
+      schema.tables.filter(({ name }, at) => valueIn(counts[at]) === "0" && !this.saved.get(name)?.exact.size),
+    );
+    this.schema = schema;
+  }
+
+  /** False: the schema has changed, or the log has a gap. */
+  async #readTables(): Promise<boolean> {
+    const { anchor } = this;
+    // The order of the rows counts in a small table.
+    const logged = this.#watched.filter(
+      ({ name }) => anchor && (this.saved.get(name)?.exact.size ?? 0) > SMALL_TABLE_ROWS,
+    );
+    const used = this.schema.tables.filter((table) => !this.#unused.has(table));
+    const queries = used.map((table) =>
+      anchor && logged.includes(table) ? changesOf(table, writtenSince(anchor, table)) : contentOf(table),
+    );
+    const ofLog = this.#watched.length === 0 ? [] : [LAST_NOTE, ...(anchor ? [anchored(anchor)] : [])];
+    const checks = [SCHEMA_MARK, SCHEMA_VERSION, filledAmong([...this.#unused])];
+    const [mark, version, filled, ...results] = await this.#file.read([...checks, ...queries, ...ofLog]);
+    const [[last] = [], isAnchored] = results.slice(queries.length);
+    const hasGap = anchor !== undefined && (!isAnchored?.length || Number(valueIn(version)) !== this.#version);
+    if (valueIn(mark) !== this.schema.mark || hasGap) return false;
+    const unused = [...this.#unused].filter((_, at) => valueIn(filled)[at] === "0");
+    if (unused.length < this.#unused.size) {
+      this.#unused = new Set(unused);
+      return this.#readTables();
+    }
+    const saved = new Map<string, SavedTable>();
+    for (const table of this.schema.tables) {
+      const [before, result] = [this.saved.get(table.name), results[used.indexOf(table)]];
+      const now =
+        before && logged.includes(table)
+          ? withChanges(before, result?.[0] ?? [])
+          : await this.#whole(table, valueIn(result));
+      if (now === null) return false;
+      saved.set(table.name, now);
+    }
+    await this.#budget.admit([...saved.values()].map((table) => this.#sizeOf(table, table.exact.size)));
+    this.saved = saved;
+    this.#version = Number(valueIn(version));
+    this.anchor = last && { position: String(last[0]), number: String(last[1]) };
+    return true;
+  }
+
+  async #whole(table: RestoredTable, content: string): Promise<SavedTable> {
+    const before = this.saved.get(table.name);
+    if (before?.content !== content)
+      await this.#budget.admit([this.#sizeOf(table, content === "" ? 0 : content.split(";").length)]);
+    return savedTable(table, content, before, this.#shared);
+  }
+
+  #sizeOf({ name, columns }: RestoredTable, rows: number): TableSize {
+    const lengths = columns.map((column) => `total(length(${quoted(column)}))`);
+    const query = `select ${lengths.join(" + ")} from watched.${quoted(name)}`;
+    const characters = async () => KEPT_TIMES.characters * Number(valueIn((await this.#file.read([query]))[0]));
+    return { name, rows, columns: KEPT_TIMES.columns * columns.length, characters };
+  }
+}
+
+/** A query for the rowids in the log, for the content of their rows, and for the number of all rows. */
+function changesOf(table: RestoredTable, written: string): string {
+  // `insert or replace` deletes the rows that share a unique key with the new one, and fires no trigger for them.
+  const count = table.hasUniqueIndex ? `iif(exists(${written}), (${countOf(table)}), null)` : "null";
+  return `select (select group_concat(distinct new) from (${written})), (${contentOf(table, `_rowid_ in (${written})`)}), ${count}`;
+}
+
+/** Null: the table must be read whole. */
+function withChanges(table: SavedTable, [rowids, content, count]: TextRow): SavedTable | null {
+  if (!rowids) return table;
+  const now = withWritten(table, rowids.split(","), content ?? "");
+  return now.exact.size > SMALL_TABLE_ROWS && now.exact.size === Number(count ?? now.exact.size) ? now : null;
+}
+
+/** A query for a text with a 1 or a 0 for each table. */
+function filledAmong(tables: readonly RestoredTable[]): string {
+  const rows = tables.map(({ name }) => `(exists(select 1 from watched.${quoted(name)}))`);
+  return `select group_concat(column1, '') from (values ${[...rows, "('')"]})`;
+}
+
+function countOf({ name }: RestoredTable): string {
+  return `select count(*) from watched.${quoted(name)}`;
+}
+
+function valueIn(rows: readonly TextRow[] | undefined): string {
+  return rows?.[0]?.[0] ?? "";
+}
