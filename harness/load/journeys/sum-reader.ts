@@ -37,7 +37,7 @@ export class SumReader implements AsyncDisposable {
   static async open(stage: Stage): Promise<SumReader> {
     const { running } = withoutStandIns(stage);
     const databases = Object.fromEntries(Object.entries(running.databases).filter((one) => !isPostgres(one)));
-    return new SumReader(stage, await openStores({ ...stage, running: { ...running, databases } }));
+    return new SumReader(stage, await openStores({ ...stage, running: { ...running, databases } }, undefined, false));
   }
 
   private constructor({ running: { databases, dependencies }, signal }: Stage, others: OpenedStores) {
