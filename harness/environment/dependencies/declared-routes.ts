@@ -6,7 +6,7 @@ import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { movesMoney } from "../../model/run/outbound.ts";
 import type { DependencyFile } from "../../model/target/target-dependencies.ts";
 import { forwarded } from "../processor/forward.ts";
-import { type Incoming, jsonReply } from "../processor/processor-server.ts";
+import { type Incoming, jsonReply, type Reply } from "../processor/processor-server.ts";
 import { documentedHandler } from "./documented-routes.ts";
 import { type Executed, type Handler, newId, type Preset } from "./preset.ts";
 
@@ -80,13 +80,18 @@ function fixedHandler({ respond = {} }: DependencyFile, request: Incoming, noun:
 
 function forwardHandler({ forward }: DependencyFile, request: Incoming): Handler | null {
   if (forward === undefined) return null;
-  const execute = async (): Promise<Executed> => {
-    const reply = await forwarded(new URL(forward), request, AbortSignal.timeout(FORWARD_MS)).catch((error: unknown) =>
-      jsonReply(502, { error: `Idemproof could not forward the call: ${messageOf(error)}` }),
-    );
-    return { result: resultOf(reply.status), reply };
-  };
+  const execute = async (): Promise<Executed> => executedBy(await forwardedReply(forward, request));
   return { route: routeOf(request), noun: "call", isForwarded: true, execute };
+}
+
+export function forwardedReply(url: string, request: Incoming): Promise<Reply> {
+  return forwarded(new URL(url), request, AbortSignal.timeout(FORWARD_MS)).catch((error: unknown) =>
+    jsonReply(502, { error: `Idemproof could not forward the call: ${messageOf(error)}` }),
+  );
+}
+
+export function executedBy(reply: Reply): Executed {
+  return { result: resultOf(reply.status), reply };
 }
 
 function resultOf(status: number): Executed["result"] {

@@ -3,9 +3,11 @@ import { parseJson } from "../../core/json.ts";
 import type { Fields } from "../../model/client/request-fields.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 import type { RestorableStore, Row, StoreState, TableState } from "../../model/run/store-state.ts";
-import { rowsOf, tableOf } from "../../model/run/table-state.ts";
+import { tableOf, withRows } from "../../model/run/table-state.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { Incoming } from "../processor/processor-server.ts";
+import { SavedMap } from "../processor/saved-map.ts";
+import type { ForwardedCalls } from "./forwarded-calls.ts";
 import { withSeededIds } from "./id-source.ts";
 import type { Handler, Restore } from "./preset.ts";
 import type { SeenCall } from "./seen-call.ts";
@@ -17,30 +19,36 @@ interface Effect {
 }
 
 export class ExecutedCalls implements RestorableStore {
-  /** A call with a key went to a server of the team, which keeps that key through a restore. */
-  hasForwardedKey = false;
+  /** Only for a mock of the team. */
+  readonly forwarded: ForwardedCalls | undefined;
   readonly #save: () => Restore;
   #tables: StoreState["tables"] = new Map();
   /** How many calls have made ids, by route. So the calls of one route do not change the ids of another. */
   #counts = new Map<string, number>();
   /** By route and key, for the keys whose replays the mock does not answer by itself. */
-  #byKey = new Map<string, Effect>();
+  readonly #byKey = new SavedMap<Effect>();
   /** The last PUT or DELETE of each URL. */
-  #byUrl = new Map<string, Effect>();
+  readonly #byUrl = new SavedMap<Effect>();
 
   /** `save` keeps the rest of the mock's state. */
-  constructor(save: () => Restore) {
+  constructor(save: () => Restore, forwarded?: ForwardedCalls) {
     this.#save = save;
+    this.forwarded = forwarded;
   }
 
   async read(): Promise<StoreState> {
-    const [counts, byKey, byUrl] = [[...this.#counts], [...this.#byKey], [...this.#byUrl]];
-    const restoreRest = this.#save();
+    const [counts, byKey, byUrl] = [[...this.#counts], this.#byKey.save(), this.#byUrl.save()];
+    const rest = [byKey, byUrl, this.#save(), this.forwarded?.save()];
     const hidden: Restore = () => {
-      [this.#counts, this.#byKey, this.#byUrl] = [new Map(counts), new Map(byKey), new Map(byUrl)];
-      restoreRest();
+      this.#counts = new Map(counts);
+      for (const restore of rest) restore?.();
     };
-    return { tables: this.#tables, counters: new Map(), hidden };
+    return {
+      tables: this.#tables,
+      counters: new Map(),
+      hidden,
+      ...(this.forwarded && { doubts: this.forwarded.doubts }),
+    };
   }
 
   async write({ tables, hidden }: StoreState): Promise<void> {
@@ -50,6 +58,7 @@ export class ExecutedCalls implements RestorableStore {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#tables = new Map();
+    this.forwarded?.[Symbol.dispose]();
   }
 
   /** The same handler, with ids that follow from the state. It adds the row as soon as the call takes effect. */
@@ -61,7 +70,6 @@ export class ExecutedCalls implements RestorableStore {
       return this.#byKey.get(keyed ?? "") ?? (last?.digest === call.digest ? last : undefined);
     };
     const execute: Handler["execute"] = async (lookup) => {
-      if (handler.isForwarded && keyed !== null) this.hasForwardedKey = true;
       const [first, count] = [earlier(), this.#counts.get(call.route) ?? 0];
       const effect = first ?? { seed: `${siteOf(call)} ${count}`, digest: call.digest };
       const { value, hasIds } = withSeededIds(effect.seed, () => handler.execute(lookup));
@@ -77,8 +85,8 @@ export class ExecutedCalls implements RestorableStore {
   }
 
   #add(call: SeenCall, row: Row): void {
-    const rows = [...rowsOf(this.#tables.get(siteOf(call))), row];
-    const table: TableState = { ...tableOf(rows, []), dependency: call.dependency };
+    const before: TableState = this.#tables.get(siteOf(call)) ?? { ...tableOf([], []), dependency: call.dependency };
+    const table = withRows(before, [], [row]);
     this.#tables = new Map(this.#tables).set(siteOf(call), table);
   }
 }

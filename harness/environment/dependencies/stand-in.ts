@@ -1,7 +1,7 @@
 /** Replaces one dependency: finds the route of a call, keeps its key, records it, and injects its fault. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { bodyFields } from "../../model/client/request-fields.ts";
+import { bodyFields, type Fields } from "../../model/client/request-fields.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import {
   type DependencyFacts,
@@ -15,12 +15,15 @@ import { KeyStore, type KeyUse } from "../processor/key-store.ts";
 import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
 import type { Incoming, Reaction, Reply } from "../processor/processor-server.ts";
 import { withHeader } from "../processor/replies.ts";
+import { SavedMap } from "../processor/saved-map.ts";
 import { AnnouncedObjects } from "./announced-objects.ts";
 import { digestWithoutKey, likenessOf } from "./call-digest.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
-import { handlerOf, isRead, routeOf } from "./declared-routes.ts";
+import { subjectOf } from "./call-subject.ts";
+import { executedBy, handlerOf, isRead, routeOf } from "./declared-routes.ts";
 import { callRow, ExecutedCalls } from "./executed-calls.ts";
+import { ForwardedCalls } from "./forwarded-calls.ts";
 import { asStep } from "./held-call.ts";
 import { namesInCall, newNamesIn } from "./names.ts";
 import { type Executed, type Handler, NO_PRESET, newId, type Preset } from "./preset.ts";
@@ -43,7 +46,7 @@ export class StandIn {
   readonly #preset: Preset;
   readonly #keys = new KeyStore<Executed>();
   /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
-  #lastWrites = new Map<string, { readonly payload: string; readonly at: number }>();
+  readonly #lastWrites = new SavedMap<{ readonly payload: string; readonly at: number }>();
   /** The account of the first call with a key. */
   #usualAccount: string | undefined;
   #executed: ExecutedCalls | undefined;
@@ -99,7 +102,14 @@ export class StandIn {
       if (usesKey && key.length > (this.#preset.keyLengthMax ?? Infinity))
         return { call, reaction: this.#refuseKey(call) };
       const payload = digestOf([method, path, query, [...fields].sort()]);
-      const recorded = this.#executed?.recording(handler, call, callRow(request, fields, keyPlace)) ?? handler;
+      const restored = this.#onRestoredServer(
+        handler,
+        call,
+        request,
+        fields,
+        key ?? (keyPlace === null ? usualKey : undefined),
+      );
+      const recorded = this.#executed?.recording(restored, call, callRow(request, fields, keyPlace)) ?? handler;
       const execute = () => {
         if (handler.noun !== null) return this.#write(call, recorded, payload);
         return this.#read(call, () => (usesKey ? this.#update(call, recorded, payload) : this.#replyOf(recorded)));
@@ -132,15 +142,26 @@ export class StandIn {
 
   /** From its first call on, the mock keeps its executed calls, and its ids follow from them. */
   restorable(): ExecutedCalls {
-    this.#executed ??= new ExecutedCalls(() => {
-      const parts = [this.#keys.save(), this.announced.save(), this.#preset.save?.()];
-      const lastWrites = [...this.#lastWrites];
-      return () => {
-        for (const restore of parts) restore?.();
-        this.#lastWrites = new Map(lastWrites);
-      };
-    });
+    const { forward } = this.file;
+    this.#executed ??= new ExecutedCalls(
+      () => {
+        const parts = [this.#keys.save(), this.announced.save(), this.#lastWrites.save(), this.#preset.save?.()];
+        return () => {
+          for (const restore of parts) restore?.();
+        };
+      },
+      forward === undefined ? undefined : new ForwardedCalls(this.name, this.file, forward),
+    );
     return this.#executed;
+  }
+
+  /** The same handler, unless checkpoints are taken and it forwards the call. */
+  #onRestoredServer(handler: Handler, call: SeenCall, request: Incoming, fields: Fields, key: unknown): Handler {
+    const forwarded = this.#executed?.forwarded;
+    if (!handler.isForwarded || forwarded === undefined) return handler;
+    const subject = subjectOf(call, request, fields);
+    const own = { request, subject, key: subject.isWrite && key ? String(key) : null };
+    return { ...handler, execute: async () => executedBy(await forwarded.replyTo(own)) };
   }
 
   /** The same text in another account is another key, here and for the judge. */

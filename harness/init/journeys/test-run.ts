@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
+import type { ResponseAdvice } from "../../environment/dependencies/poor-responses.ts";
 import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
@@ -25,21 +26,25 @@ export class FailedTest extends Failure {
   readonly wasRefused: boolean;
   readonly requests: readonly Recorded[];
   readonly problem: string;
+  /** It says what to write into the response of a mock. */
+  readonly hasAdvice: boolean;
 
-  constructor(problem: string, output: string, requests: readonly Recorded[], advice?: string) {
+  constructor(problem: string, output: string, requests: readonly Recorded[], advice?: ResponseAdvice) {
     const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
     const { status = 0, body = "" } = refused?.reply ?? {};
     const shown = shownResponse(status, withoutEnvironment(body));
     const before = refused && `Before that, ${lineOf(refused.request)} got ${status}`;
     const lines = [
-      [problem, before, advice].filter(Boolean).join(". "),
+      [problem, before, advice?.sentence].filter(Boolean).join(". "),
       ...(refused ? [`that response: ${shown}`] : []),
       ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
+      ...(advice?.lines ?? []),
     ];
     super("not-ready", lines.join("\n  "), { refusal: refused && { status, shown }, log: output });
     this.wasRefused = refused !== undefined;
     this.requests = requests;
     this.problem = problem;
+    this.hasAdvice = advice !== undefined;
   }
 }
 

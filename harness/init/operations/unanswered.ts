@@ -3,9 +3,10 @@ import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { documentedResponse } from "../guessing/documented-responses.ts";
-import { GUESSED_BODY } from "../project/dependencies.ts";
+import { FailedTest } from "../journeys/test-run.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { causesOf, type Lead } from "../recovery/lead.ts";
 
@@ -80,6 +81,7 @@ export function withResponse(given: Given, call: Call, body: unknown): Given {
 function explained(failure: Failure, given: Given, log: readonly Call[]): Failure {
   const calls = unansweredIn(log);
   if (calls.length > 0) return new Unanswered(calls, failure);
+  if (failure instanceof FailedTest && failure.hasAdvice) return failure;
   const guessed = log.find((call) => given.calls?.[nameOf(call)] === "guessed");
   return guessed !== undefined && gotServerError(failure) ? withAdvice(failure, guessNote(guessed)) : failure;
 }

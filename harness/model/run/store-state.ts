@@ -23,6 +23,13 @@ export interface TableState {
 export const JOB_STATES = ["due", "delayed", "none"] as const;
 export type JobState = (typeof JOB_STATES)[number];
 
+/** A mock of the team has given a response that it may not have given after a real restore. */
+export interface Doubt {
+  readonly dependency: string;
+  /** A sentence with the call and the fix. */
+  readonly text: string;
+}
+
 export interface StoreState {
   /** By the names that reports and `tables.ignore` use. A table that is left out has no rows. */
   readonly tables: ReadonlyMap<string, TableState>;
@@ -32,6 +39,8 @@ export interface StoreState {
   readonly jobs?: JobState;
   /** For `write`: this is the present state, made older by so much. Queues keep their jobs, and their timers age too. */
   readonly agedMs?: number;
+  /** Since the start of the recording, in their order. */
+  readonly doubts?: readonly Doubt[];
   /** What else the store needs to come back to this state. It is not compared. */
   readonly hidden?: unknown;
 }

@@ -71,18 +71,12 @@ export async function openStores(
       return folders.flatMap((one) => one.uncompared?.() ?? []);
     },
     get unrestored() {
-      const forwarded = standIns.filter((standIn) => standIn.restorable().hasForwardedKey);
       return [
         ...foreignStores(target.file, running),
         ...refused,
         ...further.flatMap((one) => one.unrestored),
         ...folders.flatMap((one) => one.unrestored()),
-        ...forwarded.map(({ name }) => forwardedKeys(name)),
       ];
     },
   };
-}
-
-function forwardedKeys(name: string): string {
-  return `the idempotency keys at ${name} are not restored, because its calls go to your own server: replace dependencies.${name}.forward with \`respond\` or a preset`;
 }

@@ -1,6 +1,8 @@
 /** Runs the command of a journey once, and takes a checkpoint before and after each of its requests. */
 import { readFile, writeFile } from "node:fs/promises";
 import { Failure } from "../../../core/fail.ts";
+import { adviceOnResponses, type TestRequest } from "../../../environment/dependencies/poor-responses.ts";
+import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../../environment/start/likely-fix.ts";
 import { until } from "../../../environment/until.ts";
@@ -45,6 +47,8 @@ export interface Exchanged {
   readonly way: string;
   /** The tables that it has read. */
   readonly reads: readonly string[];
+  /** Those that it or its work has called. */
+  readonly dependencies: readonly string[];
 }
 
 export interface RecordedTest {
@@ -71,11 +75,13 @@ export async function recordTest(
   if (service === undefined || running.commands === undefined)
     throw new TestFailure("usage", "a journey needs `start`");
   const exchanges: (Exchanged & Work)[] = [];
+  const calls = running.dependencies?.log.calls ?? [];
+  const earlierCalls = calls.length;
   const endFileWatch = await running.containerFiles?.watch();
   await using recorder = await Recorder.open(
     service,
     journey.port ?? 0,
-    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets)),
+    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), calls),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
   const { origin } = recorder.url;
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
@@ -98,10 +104,15 @@ export async function recordTest(
   if (problem) {
     const lines = (await endOfLog(log)).trimEnd().split("\n").slice(-OUTPUT_LINES);
     const output = lines.join("") === "" ? "It wrote nothing" : `Its output (${log}):\n  ${lines.join("\n  ")}`;
-    const failure = new TestFailure(
-      "not-ready",
-      redacted(`journeys.${name}: \`${journey.file ?? journey.command}\` ${problem}. ${output}`, secrets),
-    );
+    const advice = adviceOnResponses({
+      dependencies: stage.target.file.dependencies ?? {},
+      calls: calls.slice(earlierCalls),
+      requests: exchanges.map(testRequestOf),
+      sources: stage.target.sources ?? (() => []),
+    });
+    const headline = [`\`${journey.file ?? journey.command}\` ${problem}`, advice?.sentence ?? [], output].flat();
+    const message = [`journeys.${name}: ${headline.join(". ")}`, ...(advice?.lines ?? [])].join("\n");
+    const failure = new TestFailure("not-ready", redacted(message, secrets));
     failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
     throw failure;
   }
@@ -109,6 +120,11 @@ export async function recordTest(
   await endFileWatch?.();
   for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
   return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
+}
+
+function testRequestOf({ request: { method }, outcome, before }: Exchanged): TestRequest {
+  const status = outcome?.kind === "responded" ? outcome.status : undefined;
+  return { method, status, atMs: before.atMs - Date.now() + performance.now() };
 }
 
 /** A test may print a secret before it sends it. */
@@ -124,6 +140,7 @@ function withCheckpoints(
   exchanges: (Exchanged & Work)[],
   pauseMs: number,
   tokens: PathTokens,
+  calls: readonly SeenCall[],
 ): Around {
   const { gate } = target;
   /** A route that had no late work gets no pause the next time. */
@@ -144,7 +161,7 @@ function withCheckpoints(
     const pathTokens = tokens.hideIn(request.path, before);
     tokens.learnFrom(message);
     gate.reset();
-    const from = performance.now();
+    const [from, earlierCalls] = [performance.now(), calls.length];
     // The log of the service waits until the secrets of the response are known.
     const outcome = await asLogin(async () => {
       const got = await gate.asking(send);
@@ -166,6 +183,19 @@ function withCheckpoints(
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
     const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
-    exchanges.push({ request, pathTokens, outcome, tookMs, before, responded, settled, way, reads, ofJobs });
+    const dependencies = [...new Set(calls.slice(earlierCalls).map(({ dependency }) => dependency))];
+    exchanges.push({
+      request,
+      pathTokens,
+      outcome,
+      tookMs,
+      before,
+      responded,
+      settled,
+      way,
+      reads,
+      dependencies,
+      ofJobs,
+    });
   };
 }

@@ -1,0 +1,55 @@
+/** What a call to the team's own mock is about. Calls with nothing in common are taken to be independent. */
+import { bodyFields, type Fields, fieldText, formFields } from "../../model/client/request-fields.ts";
+import { digestOf } from "../processor/keyed-request.ts";
+import type { Incoming, Reply } from "../processor/processor-server.ts";
+import type { SeenCall } from "./seen-call.ts";
+
+const NAMING_FIELD = /([/_-](id|ids\/\d+|ref|reference|key|number|email|account|sku)|[a-z](Id|ID|Ref|Reference))$/;
+/** It has a digit, and is no time, amount, or sentence. */
+const LONG_ID = /^(?!\d{4}-\d\d-\d\d|[\d.]+$)(?=.*\d)[\w.:@-]{8,200}$/;
+
+export interface Subject {
+  readonly route: string;
+  readonly path: string;
+  readonly isWrite: boolean;
+  /** Equal for calls that differ only in their provider key. */
+  readonly digest: string;
+  /** Equal for calls that differ only in their names. */
+  readonly form: string;
+  /** The ids in its path, its query, and its body. */
+  readonly names: readonly string[];
+  readonly hasIdInPath: boolean;
+}
+
+export function subjectOf({ route, noun, digest }: SeenCall, { path, query }: Incoming, body: Fields): Subject {
+  const pattern = route.split("/");
+  const inPath = path.split("/").filter((_, at) => pattern[at] === "*");
+  const fields = new Map([...formFields(query), ...body]);
+  const named = namesIn(fields);
+  return {
+    route,
+    path,
+    isWrite: noun !== null,
+    digest,
+    form: digestOf([route, [...fields].filter(([pointer]) => !named.has(pointer)).sort()]),
+    names: [...inPath, ...named.values()],
+    hasIdInPath: inPath.length > 0,
+  };
+}
+
+/** By JSON pointer. */
+export function namesInReply({ body }: Reply): ReadonlyMap<string, string> {
+  return namesIn(bodyFields(String(body), ""));
+}
+
+/** Can the write change the response to the call? `names`: those of the write and of its response. */
+export function bearsOn(write: Subject, names: ReadonlySet<string>, call: Subject): boolean {
+  if (write.digest === call.digest || call.names.some((name) => names.has(name))) return true;
+  // A list, or an object whose name is a word.
+  return !call.isWrite && call.names.length === 0 && `${write.path}/`.startsWith(`${call.path}/`);
+}
+
+function namesIn(fields: Fields): ReadonlyMap<string, string> {
+  const all = [...fields.keys()].map((pointer) => [pointer, fieldText(fields, pointer) ?? ""] as const);
+  return new Map(all.filter(([pointer, value]) => value !== "" && (NAMING_FIELD.test(pointer) || LONG_ID.test(value))));
+}

@@ -1,0 +1,186 @@
+/**
+ * Stands in for the restore of a mock that the team runs. A call that was made before, after the same writes, gets the
+ * same response again. Any other call goes to the mock, under a key that no other play has used. If the calls of another
+ * play may have changed its response, that is a doubt, and the play proves nothing.
+ */
+import type { Doubt } from "../../model/run/store-state.ts";
+import type { DependencyFile } from "../../model/target/target-dependencies.ts";
+import { digestOf } from "../processor/keyed-request.ts";
+import type { Incoming, Reply } from "../processor/processor-server.ts";
+import { bearsOn, namesInReply, type Subject } from "./call-subject.ts";
+import { forwardedReply } from "./declared-routes.ts";
+import { type Exchange, OwnServer } from "./own-server.ts";
+import type { Restore } from "./preset.ts";
+
+/** A server responds so after a restart, or when a token or a quota has run out. */
+const LOST_OBJECT = [404, 410];
+const LOST_ACCESS = [401, 403, 429];
+
+export interface ForwardedCall {
+  readonly request: Incoming;
+  readonly subject: Subject;
+  /** Its provider key. Null for a read. */
+  readonly key: string | null;
+}
+
+/** One call of the present play, or of the recording before its checkpoint. */
+interface Step {
+  readonly previous: Step | undefined;
+  readonly exchange: Exchange;
+  readonly key: string | null;
+  /** A digest of the call and of the writes that bear on it. */
+  readonly situation: string;
+}
+
+interface Situation {
+  readonly id: string;
+  /** The steps in the same situation, the latest first. */
+  readonly same: readonly Step[];
+  /** The last call with its key. */
+  readonly keyed: Exchange | undefined;
+  /** The call that took effect under its key. */
+  readonly first: Exchange | undefined;
+  /** The writes of this play that bear on it. */
+  readonly own: readonly Exchange[];
+  /** The writes of other plays, and those of them that bear on it. */
+  readonly foreign: readonly Exchange[];
+  readonly disturbing: readonly Exchange[];
+}
+
+export class ForwardedCalls implements Disposable {
+  /** In the order in which they came up. */
+  doubts: readonly Doubt[] = [];
+  readonly #name: string;
+  readonly #file: DependencyFile;
+  readonly #url: string;
+  readonly #server: OwnServer;
+  /** By key, or else by digest. Equal calls take turns, so that each knows the one before it. */
+  readonly #turns = new Map<string, Promise<unknown>>();
+  #last: Step | undefined;
+  #restores = 0;
+
+  constructor(name: string, file: DependencyFile, url: string) {
+    this.#name = name;
+    this.#file = file;
+    this.#url = url;
+    this.#server = OwnServer.at(url);
+  }
+
+  save(): Restore {
+    const [last, doubts] = [this.#last, this.doubts];
+    return () => {
+      [this.#last, this.doubts] = [last, doubts];
+      this.#restores += 1;
+    };
+  }
+
+  async replyTo(call: ForwardedCall): Promise<Reply> {
+    const [id, restores] = [call.key ?? call.subject.digest, this.#restores];
+    const turn = Promise.allSettled([this.#turns.get(id)]).then(async () => {
+      const situation = this.#situationOf(call);
+      const exchange = await this.#exchange(call, situation);
+      if (restores !== this.#restores) return exchange.reply;
+      this.#last = { previous: this.#last, exchange, key: call.key, situation: situation.id };
+      if (exchange.doubt !== undefined)
+        this.doubts = [...this.doubts, { dependency: this.#name, text: exchange.doubt }];
+      return exchange.reply;
+    });
+    this.#turns.set(id, turn);
+    return turn.finally(() => this.#turns.get(id) === turn && this.#turns.delete(id));
+  }
+
+  [Symbol.dispose](): void {
+    this.#server[Symbol.dispose]();
+  }
+
+  #situationOf({ subject, key }: ForwardedCall): Situation {
+    const steps: Step[] = [];
+    for (let step = this.#last; step !== undefined; step = step.previous) steps.push(step);
+    const effects = new Set(steps.map(({ exchange }) => exchange).filter(({ isEffect }) => isEffect));
+    const bears = (write: Exchange): boolean => bearsOn(write.subject, write.names, subject);
+    const withKey = steps.filter((step) => key !== null && step.key === key).map(({ exchange }) => exchange);
+    const [own, first] = [[...effects].filter(bears), withKey.find(({ isEffect }) => isEffect)];
+    const foreign = this.#server.effects.filter((one) => !effects.has(one));
+    const id = digestOf([subject.digest, first?.number, own.map(({ number }) => number).sort()]);
+    const same = steps.filter((step) => step.situation === id && step.exchange.reply.status < 500);
+    return { id, same, keyed: withKey[0], first, own, foreign, disturbing: foreign.filter(bears) };
+  }
+
+  async #exchange(call: ForwardedCall, situation: Situation): Promise<Exchange> {
+    const { subject, key } = call;
+    const { id, same, first, foreign, disturbing } = situation;
+    // A poll gets its responses in their first order.
+    const place = `${id} ${same.length}`;
+    const known = this.#server.responses.get(place);
+    // Such a call needs no restore, and the mock may have to react to it, as with a callback.
+    const isAlwaysSent = subject.isWrite && key === null && known?.isEffect && this.#server.isAlone(subject);
+    if (known !== undefined && !isAlwaysSent) return known;
+    const hasMovedOn = disturbing.length > 0 || (subject.names.length === 0 && foreign.length > 0);
+    if (!subject.isWrite && same[0] !== undefined && hasMovedOn) return same[0].exchange;
+    if (
+      first?.subject.digest === subject.digest &&
+      first.doubt === undefined &&
+      this.#file.key &&
+      disturbing.length > 0
+    )
+      return first;
+    const exchange = await this.#send(call, situation);
+    if (known !== undefined) return exchange.isEffect ? exchange : known;
+    if (exchange.reply.status < 500) this.#server.responses.set(place, exchange);
+    return exchange;
+  }
+
+  async #send(call: ForwardedCall, situation: Situation): Promise<Exchange> {
+    const { request, subject, key } = call;
+    const place = this.#file.key ?? { header: "idempotency-key" };
+    const header = "header" in place ? place.header.toLowerCase() : undefined;
+    // A key in the body or the query may also be the name of an object, so it must stay.
+    const isKeyTaken = header === undefined && key !== null && !situation.keyed && this.#server.hasSeen(key);
+    const sentKey = key && (situation.keyed?.sentKey ?? this.#server.unusedKey(key));
+    const headers = { ...request.headers, ...(header && sentKey && { [header]: sentKey }) };
+    const reply = await forwardedReply(this.#url, { ...request, headers });
+    const isStale =
+      this.#restores > 0 && reply.status < 500 && (isKeyTaken || this.#mayBeStale(subject, situation, reply));
+    if (!subject.isWrite && situation.disturbing.length === 0)
+      this.#server.certainReads.add(readDigest(subject, situation, reply));
+    return this.#server.add({
+      subject,
+      sentKey,
+      reply,
+      names: new Set([...subject.names, ...namesInReply(reply).values()]),
+      isEffect: subject.isWrite && reply.status < 400 && situation.first === undefined,
+      doubt: isStale ? this.#staleText(subject, reply) : this.#doubtOnKey(subject, situation, reply),
+    });
+  }
+
+  #mayBeStale(subject: Subject, situation: Situation, reply: Reply): boolean {
+    const { own, first, foreign, disturbing } = situation;
+    const mustExist = own.length > 0 && !own.some((one) => one.subject.route.startsWith("DELETE "));
+    if (LOST_OBJECT.includes(reply.status) && mustExist) return true;
+    if (LOST_ACCESS.includes(reply.status) && this.#server.workingRoutes.has(subject.route)) return true;
+    if (!subject.isWrite)
+      return disturbing.length > 0 && !this.#server.certainReads.has(readDigest(subject, situation, reply));
+    // A write that is accepted shows as an effect, and one with a used key is none in any case. A refusal may hide one.
+    if (reply.status < 400 || first !== undefined) return false;
+    if (disturbing.length > 0) return true;
+    // Other plays may have used up what no call names, such as a balance.
+    const hasAcceptedItsLike = this.#server.effects.some((one) => one.subject.form === subject.form);
+    return !subject.hasIdInPath && foreign.length > 0 && hasAcceptedItsLike;
+  }
+
+  #staleText({ route }: Subject, { status }: Reply): string {
+    return `your own mock of ${this.#name} cannot be restored, and the calls of other plays may have caused its ${status} to ${route}. Replace dependencies.${this.#name}.forward with \`respond\` or a preset`;
+  }
+
+  /** Without a setting, calls with one key count as one effect. */
+  #doubtOnKey({ route }: Subject, { first }: Situation, reply: Reply): string | undefined {
+    if (first === undefined || this.#file.key !== undefined || reply.status >= 400) return undefined;
+    if (namesInReply(reply).get("/id") === namesInReply(first.reply).get("/id")) return undefined;
+    return `your own mock of ${this.#name} gave another id when ${route} came again with its Idempotency-Key. If the real provider ignores that header, set dependencies.${this.#name}.ignoresKeys. If not, let your mock honour it`;
+  }
+}
+
+/** Equal if the same read gets the same response after writes to the same routes. */
+function readDigest({ digest }: Subject, { own }: Situation, { status, body }: Reply): string {
+  return digestOf([digest, own.map(({ subject }) => subject.route).sort(), status, String(body)]);
+}

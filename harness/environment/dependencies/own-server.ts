@@ -1,0 +1,84 @@
+/** What a mock of the team has been sent, and what it has responded. It keeps all of that through a restore. */
+import { randomBytes, randomUUID } from "node:crypto";
+import type { Reply } from "../processor/processor-server.ts";
+import { bearsOn, type Subject } from "./call-subject.ts";
+
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+/** Providers limit the length of a key, so a long one gets no longer. */
+const KEPT_KEY_CHARACTERS = 24;
+const SUFFIX_BYTES = 4;
+
+export interface Exchange {
+  readonly number: number;
+  readonly subject: Subject;
+  /** The provider key that the server got. */
+  readonly sentKey: string | null;
+  readonly reply: Reply;
+  /** Those of the call and of its response. */
+  readonly names: ReadonlySet<string>;
+  /** The server has executed it as a write. */
+  readonly isEffect: boolean;
+  /** Why a restored server may have responded otherwise, in a sentence. */
+  readonly doubt: string | undefined;
+}
+
+/** By URL, because the environments of a run may share one. */
+const servers = new Map<string, { readonly server: OwnServer; users: number }>();
+
+export class OwnServer implements Disposable {
+  /** By the call and all that bears on it. The first response stays. */
+  readonly responses = new Map<string, Exchange>();
+  readonly effects: Exchange[] = [];
+  /** Digests of the reads and responses that no other play can have changed. */
+  readonly certainReads = new Set<string>();
+  /** The routes that have had a success. */
+  readonly workingRoutes = new Set<string>();
+  readonly #url: string;
+  readonly #keys = new Set<string>();
+  readonly #subjects = new Map<string, Subject>();
+  #count = 0;
+
+  private constructor(url: string) {
+    this.#url = url;
+  }
+
+  static at(url: string): OwnServer {
+    const shared = servers.get(url) ?? { server: new OwnServer(url), users: 0 };
+    shared.users += 1;
+    servers.set(url, shared);
+    return shared.server;
+  }
+
+  hasSeen(key: string): boolean {
+    return this.#keys.has(key);
+  }
+
+  /** The key itself, or one of the same form that the server has not seen. */
+  unusedKey(key: string): string {
+    const suffix = randomBytes(SUFFIX_BYTES).toString("hex");
+    const start = key.slice(0, Math.max(KEPT_KEY_CHARACTERS, key.length - suffix.length));
+    const unused = !this.#keys.has(key) ? key : UUID.test(key) ? randomUUID() : start + suffix;
+    this.#keys.add(unused);
+    return unused;
+  }
+
+  /** No other call so far was about the same. */
+  isAlone(write: Subject): boolean {
+    const names = new Set(write.names);
+    const isOther = (call: Subject): boolean => call.digest !== write.digest && bearsOn(write, names, call);
+    return !write.hasIdInPath && ![...this.#subjects.values()].some(isOther);
+  }
+
+  add(given: Omit<Exchange, "number">): Exchange {
+    const exchange = { ...given, number: this.#count++ };
+    this.#subjects.set(given.subject.digest, given.subject);
+    if (given.isEffect) this.effects.push(exchange);
+    if (given.reply.status < 400) this.workingRoutes.add(given.subject.route);
+    return exchange;
+  }
+
+  [Symbol.dispose](): void {
+    const shared = servers.get(this.#url);
+    if (shared !== undefined && --shared.users === 0) servers.delete(this.#url);
+  }
+}
