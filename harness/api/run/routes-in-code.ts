@@ -2,11 +2,12 @@
 import { resolve } from "node:path";
 import type { Target } from "../../model/target/target.ts";
 
-export async function withRoutesInCode(target: Target): Promise<Target> {
+/** `isWhole`: no route is left out. Otherwise the target gets only the code. */
+export async function withRoutesInCode(target: Target, isWhole = true): Promise<Target> {
   const { journeys, start } = target.file;
   if (!journeys || !start) return target;
   const { ProjectFiles } = await import("../../detect/source/project-files.ts");
   const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
   const files = new ProjectFiles(resolve(target.directory, start.directory ?? "."));
-  return { ...target, routesInCode: writingRoutesIn(files) };
+  return { ...target, ...(isWhole && { routesInCode: writingRoutesIn(files) }), sources: () => files.sources };
 }

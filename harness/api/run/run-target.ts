@@ -201,7 +201,7 @@ async function runOnce(
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };
   let finished: FinishedRun | null | undefined;
-  const target = choices.route?.length ? part.target : await withRoutesInCode(part.target);
+  const target = await withRoutesInCode(part.target, !choices.route?.length);
   const judgement = await run(target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,

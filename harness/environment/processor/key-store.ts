@@ -1,6 +1,7 @@
 /** The keys that the processor has seen, each with its first request and the result of that request. */
 
 import { deferred } from "../deferred.ts";
+import { SavedMap } from "./saved-map.ts";
 
 export interface KeyUse<Result> {
   /** What a later request with this key must be equal to. */
@@ -18,7 +19,8 @@ export interface Claim<Result> {
 }
 
 export class KeyStore<Result> {
-  readonly #uses = new Map<string, KeyUse<Result> & { readonly until: number; usedAt: number }>();
+  readonly #uses = new SavedMap<KeyUse<Result> & { readonly until: number; usedAt: number }>();
+  readonly #inFlight = new Set<string>();
   readonly #retentionMs: number;
 
   constructor(retentionMs = Infinity) {
@@ -37,13 +39,16 @@ export class KeyStore<Result> {
     const usedAt = performance.now();
     const use = { request, result: null as Result | null, settled, usedAt, until: usedAt + this.#retentionMs };
     this.#uses.set(key, use);
+    this.#inFlight.add(key);
     return {
       complete: (result) => {
+        this.#inFlight.delete(key);
         use.result = result;
         use.usedAt = performance.now();
         settle();
       },
       release: () => {
+        this.#inFlight.delete(key);
         this.#uses.delete(key);
         settle();
       },
@@ -52,10 +57,10 @@ export class KeyStore<Result> {
 
   /** Returns a function that brings back the keys of this moment. Those in flight are left out: they would never settle. */
   save(): () => void {
-    const saved = [...this.#uses].filter(([, { result }]) => result !== null);
+    const [restore, inFlight] = [this.#uses.save(), [...this.#inFlight]];
     return () => {
-      this.#uses.clear();
-      for (const [key, use] of saved) this.#uses.set(key, use);
+      restore();
+      for (const key of inFlight) this.#uses.delete(key);
     };
   }
 

@@ -2,7 +2,7 @@
 
 import { distinct, ranked } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { GUESSED_BODY } from "../project/dependencies.ts";
+import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
 import { documentedResponse } from "./documented-responses.ts";
 import { handlersIn } from "./handlers.ts";
 

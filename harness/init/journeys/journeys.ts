@@ -74,7 +74,7 @@ async function proved(given: Given, name: string, session: Session): Promise<Pro
       : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
     const calls = running.dependencies?.log.calls ?? [];
     const test = runTest(name, journey, running, signal).catch((error: unknown) => {
-      throw withGuessedCall(error, given, calls);
+      throw withGuessedCall(error, target.file, calls, files);
     });
     const requests = await withAnsweredCalls(given, calls, test, () => true);
     // The call of a job may come after the end of the test.

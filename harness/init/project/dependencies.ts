@@ -1,10 +1,9 @@
 /** Proposes `dependencies`: a mock for each `${dependency.NAME}` of `start`. */
 import { namesIn } from "../../core/placeholder.ts";
 import type { Written } from "../../detect/sample.ts";
+import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
 
 export const STRIPE_BY_HOST = { preset: "stripe", host: "api.stripe.com" };
-
-export const GUESSED_BODY = { id: "${id}" };
 
 export function dependenciesIn(start: Written): Written {
   const names = namesIn(JSON.stringify(start)).flatMap((name) => /^dependency\.(\w+)/.exec(name)?.[1] ?? []);

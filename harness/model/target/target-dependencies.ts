@@ -11,6 +11,9 @@ export const SEARCH_LAG_MS = 60_000;
 const SHARED_PORT = /(?<=^https?:\/\/[^/?#]+:)\$\{(sharedPort\.\w+)\}(?=\/|$)/;
 const FORWARD = "a URL such as http://127.0.0.1:4010 or http://127.0.0.1:${sharedPort.mock}";
 
+/** What `init` writes as the body of a response that it does not know. */
+export const GUESSED_BODY = { id: "${id}" };
+
 const response = z.strictObject({
   status: status.default(200).describe("The status of the response"),
   headers: headers.default({}).describe("Its headers"),

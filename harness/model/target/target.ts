@@ -173,6 +173,12 @@ export type Variation = z.output<typeof variation>;
 export type GroundTruthSource = NonNullable<TargetFile["effects"]>;
 
 /** A target ready to be started: its file, the folder of that file, and its complete contract. */
+export interface SourceText {
+  /** From the folder of the service. */
+  readonly path: string;
+  readonly text: string;
+}
+
 export interface Target {
   readonly file: TargetFile;
   readonly directory: string;
@@ -191,6 +197,8 @@ export interface Target {
   readonly onlyMembers?: readonly string[];
   /** For journeys: the routes that the code of the service declares, such as `DELETE /orders/:id`. */
   readonly routesInCode?: readonly string[];
+  /** For journeys: reads the code of the service. */
+  readonly sources?: () => readonly SourceText[];
   /** The snapshots of its journeys are written after this run. */
   readonly updatesSnapshots?: true;
   /** The rows of `data`. `file` has the values of the first. */

@@ -1,10 +1,12 @@
 /** The places that equal plays write differently. They are left out and named, so that the rest of a route can be tested. */
 import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
+import { Doubts } from "./doubts.ts";
 
 type Growing = Record<string, Varying[string]>;
 
 export class Noise {
+  readonly doubts = new Doubts();
   /** No clean play of a request writes them, so a timer does. */
   readonly ofTimers = new Set<string>();
   /** An effect may hide there, so they prevent a pass. */

@@ -6,6 +6,7 @@ import type { HttpRequest, Outcome, Responded } from "../../../model/target/oper
 import type { Member } from "../related/group.ts";
 import { Trial, type TrialTools } from "../related/trial.ts";
 import type { Checkpoint } from "./checkpoint.ts";
+import type { Caller } from "./doubts.ts";
 import { readResponse, varyingFieldsOf } from "./readings.ts";
 import type { RestorableTarget } from "./restorable-target.ts";
 
@@ -15,7 +16,7 @@ const GIVES_UP = { ms: 6_000, times: 5 };
 export const TOO_MANY_REQUESTS = 429;
 
 /** A request that is sent in the same way in each trial. */
-export interface FixedRequest extends MemberFacts {
+export interface FixedRequest extends MemberFacts, Caller {
   readonly name: string;
   readonly request: HttpRequest;
   /** What it got when it was recorded. */
@@ -34,6 +35,7 @@ interface SendOptions {
 export interface PlaySetting {
   readonly tools: TrialTools;
   readonly target: RestorableTarget;
+  readonly main: FixedRequest;
   /** How many replicas serve its requests. */
   readonly replicas: number;
   /** The longest pause in the work after a response. */
@@ -63,6 +65,8 @@ export class Play {
   stoppedAfter: number | undefined;
   /** Its work was unfinished, and an ageing has led to another end. */
   isChangedByAge = false;
+  /** A mock of the team may have responded as it did because of other plays. */
+  isDoubtful = false;
   /** By column: was its time a stamp of the past when it first aged? Otherwise it was a deadline. */
   readonly agedTimes = new Map<string, boolean>();
   readonly #members = new Map<string, Member>();
@@ -143,10 +147,11 @@ export class Play {
 
   /** Reads the stores. */
   async look(): Promise<TrialEnd["changes"]> {
-    const { target } = this.setting;
-    this.end.changes = target.changesOfPlay(this.base, await target.checkpoint(), (place) =>
-      this.setting.writes(place),
-    );
+    const { target, main } = this.setting;
+    const now = await target.checkpoint();
+    const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
+    this.isDoubtful = target.noise.doubts.note(this.base, now, main, members);
+    this.end.changes = target.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
     return this.end.changes;
   }
 

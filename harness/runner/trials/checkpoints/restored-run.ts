@@ -276,6 +276,7 @@ export class RestoredRun {
       scheduled: isRepeated ? this.name : undefined,
       repeat: () => sendRepeat(play, this.plays),
     });
+    if (play.isDoubtful) return null;
     const mayBeOfStart = review.places.some((place) => this.plays.target.startWrites.hasUnknownWriteAt(place));
     if (mayBeOfStart && (await this.plays.learnStartWrites())) return this.#play(plan, isSecond, options);
     if (!play.hasMetRateLimit || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS)

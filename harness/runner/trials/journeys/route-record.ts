@@ -24,7 +24,9 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
   const undeclared = (running.dependencies?.log.calls ?? [])
     .filter(({ result }) => result === "undeclared")
     .map((call) => `the mock refused ${siteOf(call)}: add \`${routeLine(call)}\``);
-  const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared]);
+  const tested = [...journey.routes.values()].map(({ request }) => request.route);
+  const doubts = journey.target.noise.doubts.of(group.restored.route, tested);
+  const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared, ...doubts]);
   const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
   if (unsteady.length > 0)
     obstacles.add(

@@ -91,13 +91,13 @@ function withKey(one: JourneyRequest, words: string, key: string): FixedRequest 
 }
 
 export function copyOf(
-  { name, route, response, tookMs, onceBy, key }: JourneyRequest,
+  { name, route, response, tookMs, dependencies, onceBy, key }: JourneyRequest,
   words: string,
   request: HttpRequest,
 ): FixedRequest {
   // A changed secret differs from the recorded one only in its last character.
   keepSecretsOf({ url: request.path, body: wholeBodyOf(request) });
-  return { name: `${name} ${words}`, route, request, response, tookMs, onceBy, key };
+  return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key };
 }
 
 function credentialsOf({ request }: JourneyRequest) {

@@ -1,0 +1,48 @@
+/** A map whose states can be kept for checkpoints. They share their entries, so many of them take no more memory than one. */
+
+interface Change<Value> {
+  readonly previous: Change<Value> | undefined;
+  readonly key: string;
+  /** Undefined: the key is deleted. */
+  readonly value: Value | undefined;
+}
+
+export class SavedMap<Value> {
+  #entries = new Map<string, Value>();
+  #last: Change<Value> | undefined;
+  /** A load saves nothing, and must not keep what it has deleted. */
+  #isSaved = false;
+
+  get(key: string): Value | undefined {
+    return this.#entries.get(key);
+  }
+
+  set(key: string, value: Value): void {
+    this.#entries.set(key, value);
+    if (this.#isSaved) this.#last = { previous: this.#last, key, value };
+  }
+
+  delete(key: string): void {
+    this.#entries.delete(key);
+    if (this.#isSaved) this.#last = { previous: this.#last, key, value: undefined };
+  }
+
+  [Symbol.iterator](): MapIterator<[string, Value]> {
+    return this.#entries.entries();
+  }
+
+  /** Returns a function that brings back the entries of this moment. */
+  save(): () => void {
+    if (!this.#isSaved) for (const [key, value] of this.#entries) this.#last = { previous: this.#last, key, value };
+    this.#isSaved = true;
+    const last = this.#last;
+    return () => {
+      const changes: Change<Value>[] = [];
+      for (let change = last; change !== undefined; change = change.previous) changes.push(change);
+      this.#entries = new Map();
+      for (const { key, value } of changes.reverse())
+        value === undefined ? this.#entries.delete(key) : this.#entries.set(key, value);
+      this.#last = last;
+    };
+  }
+}
