@@ -1,16 +1,16 @@
 /**
  * Stands in for the restore of a mock that the team runs. A call that was made before, after the same writes, gets the
- * same response again. Any other call goes to the mock, under a key that no other play has used. If the calls of another
- * play may have changed its response, that is a doubt, and the play proves nothing.
+ * same response again. Any other call goes to the mock, under a key that no other play has used, and to a twin of its
+ * object if they have changed that. If they may still have changed its response, that is a doubt, and the play proves nothing.
  */
 import type { Doubt } from "../../model/run/store-state.ts";
 import type { DependencyFile } from "../../model/target/target-dependencies.ts";
 import { digestOf } from "../processor/keyed-request.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { bearsOn, namesInReply, type Subject } from "./call-subject.ts";
-import { forwardedReply } from "./declared-routes.ts";
 import { type Exchange, OwnServer } from "./own-server.ts";
 import type { Restore } from "./preset.ts";
+import { replyOfTwin } from "./twin-objects.ts";
 
 /** A server responds so after a restart, or when a token or a quota has run out. */
 const LOST_OBJECT = [404, 410];
@@ -40,7 +40,7 @@ interface Situation {
   readonly keyed: Exchange | undefined;
   /** The call that took effect under its key. */
   readonly first: Exchange | undefined;
-  /** The writes of this play that bear on it. */
+  /** The writes of this play that bear on it, in their order. */
   readonly own: readonly Exchange[];
   /** The writes of other plays, and those of them that bear on it. */
   readonly foreign: readonly Exchange[];
@@ -52,7 +52,6 @@ export class ForwardedCalls implements Disposable {
   doubts: readonly Doubt[] = [];
   readonly #name: string;
   readonly #file: DependencyFile;
-  readonly #url: string;
   readonly #server: OwnServer;
   /** By key, or else by digest. Equal calls take turns, so that each knows the one before it. */
   readonly #turns = new Map<string, Promise<unknown>>();
@@ -62,8 +61,7 @@ export class ForwardedCalls implements Disposable {
   constructor(name: string, file: DependencyFile, url: string) {
     this.#name = name;
     this.#file = file;
-    this.#url = url;
-    this.#server = OwnServer.at(url);
+    this.#server = OwnServer.at(url, file.key);
   }
 
   save(): Restore {
@@ -99,7 +97,7 @@ export class ForwardedCalls implements Disposable {
     const effects = new Set(steps.map(({ exchange }) => exchange).filter(({ isEffect }) => isEffect));
     const bears = (write: Exchange): boolean => bearsOn(write.subject, write.names, subject);
     const withKey = steps.filter((step) => key !== null && step.key === key).map(({ exchange }) => exchange);
-    const [own, first] = [[...effects].filter(bears), withKey.find(({ isEffect }) => isEffect)];
+    const [own, first] = [[...effects].filter(bears).reverse(), withKey.find(({ isEffect }) => isEffect)];
     const foreign = this.#server.effects.filter((one) => !effects.has(one));
     const id = digestOf([subject.digest, first?.number, own.map(({ number }) => number).sort()]);
     const same = steps.filter((step) => step.situation === id && step.exchange.reply.status < 500);
@@ -108,7 +106,7 @@ export class ForwardedCalls implements Disposable {
 
   async #exchange(call: ForwardedCall, situation: Situation): Promise<Exchange> {
     const { subject, key } = call;
-    const { id, same, first, foreign, disturbing } = situation;
+    const { id, same, foreign, disturbing } = situation;
     // A poll gets its responses in their first order.
     const place = `${id} ${same.length}`;
     const known = this.#server.responses.get(place);
@@ -117,33 +115,29 @@ export class ForwardedCalls implements Disposable {
     if (known !== undefined && !isAlwaysSent) return known;
     const hasMovedOn = disturbing.length > 0 || (subject.names.length === 0 && foreign.length > 0);
     if (!subject.isWrite && same[0] !== undefined && hasMovedOn) return same[0].exchange;
-    if (
-      first?.subject.digest === subject.digest &&
-      first.doubt === undefined &&
-      this.#file.key &&
-      disturbing.length > 0
-    )
-      return first;
     const exchange = await this.#send(call, situation);
     if (known !== undefined) return exchange.isEffect ? exchange : known;
     if (exchange.reply.status < 500) this.#server.responses.set(place, exchange);
     return exchange;
   }
 
-  async #send(call: ForwardedCall, situation: Situation): Promise<Exchange> {
-    const { request, subject, key } = call;
-    const place = this.#file.key ?? { header: "idempotency-key" };
-    const header = "header" in place ? place.header.toLowerCase() : undefined;
-    // A key in the body or the query may also be the name of an object, so it must stay.
-    const isKeyTaken = header === undefined && key !== null && !situation.keyed && this.#server.hasSeen(key);
-    const sentKey = key && (situation.keyed?.sentKey ?? this.#server.unusedKey(key));
-    const headers = { ...request.headers, ...(header && sentKey && { [header]: sentKey }) };
-    const reply = await forwardedReply(this.#url, { ...request, headers });
+  async #send({ request, subject, key }: ForwardedCall, given: Situation): Promise<Exchange> {
+    const server = this.#server;
+    const isKeyTaken = server.keyHeader === undefined && key !== null && !given.keyed && server.hasSeen(key);
+    const sentKey = key && (given.keyed?.sentKey ?? server.unusedKey(key));
+    const isDisturbed = this.#restores > 0 && given.disturbing.length > 0;
+    const twin = isDisturbed ? await replyOfTwin(server, given.own, { request, subject, sentKey }) : null;
+    const reply = twin?.reply ?? (await server.send(request, sentKey));
+    const rest = subject.names.filter((name) => !twin?.ids.has(name));
+    const reachesTwin = ({ names }: Exchange): boolean =>
+      rest.length === subject.names.length || rest.some((name) => names.has(name));
+    const situation = { ...given, disturbing: given.disturbing.filter(reachesTwin) };
     const isStale =
       this.#restores > 0 && reply.status < 500 && (isKeyTaken || this.#mayBeStale(subject, situation, reply));
     if (!subject.isWrite && situation.disturbing.length === 0)
       this.#server.certainReads.add(readDigest(subject, situation, reply));
-    return this.#server.add({
+    return server.add({
+      request,
       subject,
       sentKey,
       reply,

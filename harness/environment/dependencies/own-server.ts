@@ -1,7 +1,9 @@
 /** What a mock of the team has been sent, and what it has responded. It keeps all of that through a restore. */
 import { randomBytes, randomUUID } from "node:crypto";
-import type { Reply } from "../processor/processor-server.ts";
+import type { KeyPlace } from "../../model/target/target-dependencies.ts";
+import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { bearsOn, type Subject } from "./call-subject.ts";
+import { forwardedReply } from "./declared-routes.ts";
 
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** Providers limit the length of a key, so a long one gets no longer. */
@@ -10,6 +12,7 @@ const SUFFIX_BYTES = 4;
 
 export interface Exchange {
   readonly number: number;
+  readonly request: Incoming;
   readonly subject: Subject;
   /** The provider key that the server got. */
   readonly sentKey: string | null;
@@ -33,20 +36,28 @@ export class OwnServer implements Disposable {
   readonly certainReads = new Set<string>();
   /** The routes that have had a success. */
   readonly workingRoutes = new Set<string>();
+  /** Undefined: the key is in the body or the query. It may also name an object there, so it must stay as it is. */
+  readonly keyHeader: string | undefined;
   readonly #url: string;
   readonly #keys = new Set<string>();
   readonly #subjects = new Map<string, Subject>();
   #count = 0;
 
-  private constructor(url: string) {
+  private constructor(url: string, key: KeyPlace) {
     this.#url = url;
+    this.keyHeader = "header" in key ? key.header.toLowerCase() : undefined;
   }
 
-  static at(url: string): OwnServer {
-    const shared = servers.get(url) ?? { server: new OwnServer(url), users: 0 };
+  static at(url: string, key: KeyPlace = { header: "idempotency-key" }): OwnServer {
+    const shared = servers.get(url) ?? { server: new OwnServer(url, key), users: 0 };
     shared.users += 1;
     servers.set(url, shared);
     return shared.server;
+  }
+
+  send(request: Incoming, key: string | null): Promise<Reply> {
+    const headers = { ...request.headers, ...(this.keyHeader && key && { [this.keyHeader]: key }) };
+    return forwardedReply(this.#url, { ...request, headers });
   }
 
   hasSeen(key: string): boolean {

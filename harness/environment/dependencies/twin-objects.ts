@@ -1,0 +1,68 @@
+/**
+ * Other plays have changed an object in the team's own mock, such as a payment that they have refunded. So the writes of
+ * this play make a twin of it, and the call goes to that twin. The service sees only the ids that it knows.
+ */
+import type { Incoming, Reply } from "../processor/processor-server.ts";
+import { namesInReply, type Subject } from "./call-subject.ts";
+import type { Exchange, OwnServer } from "./own-server.ts";
+
+const WRITES_MAX = 20;
+/** A short number may also be an amount. */
+const DISTINCT_ID = /\D|\d{6}/;
+
+export interface TwinReply {
+  readonly reply: Reply;
+  /** The ids that had a twin. */
+  readonly ids: ReadonlySet<string>;
+}
+
+interface Call {
+  readonly request: Incoming;
+  readonly subject: Subject;
+  readonly sentKey: string | null;
+}
+
+/** Null: these writes have made no object that the call names, or they cannot be made again. `writes`: in their order. */
+export async function replyOfTwin(
+  server: OwnServer,
+  writes: readonly Exchange[],
+  call: Call,
+): Promise<TwinReply | null> {
+  const made = writes.flatMap((write) => newIdsOf(write).map(([, id]) => id));
+  const hasFixedKey = server.keyHeader === undefined && [call, ...writes].some(({ sentKey }) => sentKey !== null);
+  if (writes.length > WRITES_MAX || hasFixedKey || !call.subject.names.some((name) => made.includes(name))) return null;
+  const [twins, keys] = [new Map<string, string>(), new Map<string, string>()];
+  const send = ({ request, sentKey }: Call): Promise<Reply> => {
+    if (sentKey !== null && !keys.has(sentKey)) keys.set(sentKey, server.unusedKey(sentKey));
+    const [path = "", query = "", body = ""] = [request.path, request.query, request.body.toString("latin1")].map(
+      (text) => replaced(text, twins),
+    );
+    return server.send({ ...request, path, query, body: Buffer.from(body, "latin1") }, keys.get(sentKey ?? "") ?? null);
+  };
+  for (const write of writes) {
+    const reply = await send(write);
+    if (reply.status !== write.reply.status) return null;
+    const names = namesInReply(reply);
+    for (const [pointer, id] of newIdsOf(write))
+      if (!twins.has(id) && (names.get(pointer) ?? id) !== id) twins.set(id, names.get(pointer) ?? id);
+    server.add({ ...write, names: new Set([...write.names].map((name) => twins.get(name) ?? name)) });
+  }
+  const reply = await send(call);
+  const body = replaced(
+    Buffer.from(reply.body).toString("latin1"),
+    new Map([...twins].map(([id, twin]) => [twin, id])),
+  );
+  const { "content-length": _, ...headers } = reply.headers;
+  return { reply: { ...reply, headers, body: Buffer.from(body, "latin1") }, ids: new Set(twins.keys()) };
+}
+
+/** By JSON pointer. */
+function newIdsOf({ subject, reply }: Exchange): readonly (readonly [pointer: string, id: string])[] {
+  return [...namesInReply(reply)].filter(([, id]) => !subject.names.includes(id) && DISTINCT_ID.test(id));
+}
+
+function replaced(text: string, others: ReadonlyMap<string, string>): string {
+  if (others.size === 0) return text;
+  const ids = [...others.keys()].map((id) => id.replace(/\W/g, "\\$&"));
+  return text.replace(new RegExp(`(?<![\\w-])(?:${ids.join("|")})(?![\\w-])`, "g"), (id) => others.get(id) ?? id);
+}
