@@ -24,8 +24,18 @@ export function namedStore(
       const message = `could not ${verb} ${name} (${messageOf(cause)})`;
       throw cause instanceof Failure ? new Failure(cause.code, message, { cause }) : new Error(message, { cause });
     });
+  let last: StoreState | undefined;
   return {
-    read: async () => renamed(await inTurn("read", () => store.read()), shown),
+    read: async () => {
+      const state = renamed(await inTurn("read", () => store.read()), shown);
+      // A long test has thousands of checkpoints, and most of them change nothing.
+      last = {
+        ...state,
+        tables: orEqual(state.tables, last?.tables),
+        counters: orEqual(state.counters, last?.counters),
+      };
+      return last;
+    },
     write: (state) => inTurn("restore", () => store.write(renamed(state, own))),
     [Symbol.asyncDispose]: () => store[Symbol.asyncDispose](),
   };
@@ -34,4 +44,8 @@ export function namedStore(
 function renamed(state: StoreState, nameOf: (name: string) => string): StoreState {
   const each = <Value>(all: ReadonlyMap<string, Value>) => new Map([...all].map(([name, one]) => [nameOf(name), one]));
   return { ...state, tables: each(state.tables), counters: each(state.counters) };
+}
+
+function orEqual<Value>(fresh: ReadonlyMap<string, Value>, old: ReadonlyMap<string, Value> | undefined) {
+  return old?.size === fresh.size && [...fresh].every(([name, value]) => old.get(name) === value) ? old : fresh;
 }

@@ -2,7 +2,7 @@
 import { isSameRow, type Rows, withEdits } from "./layered-rows.ts";
 import type { Row, TableState } from "./store-state.ts";
 
-/** Keeps the order of the rows. Returns `before` itself if it has the same rows. */
+/** Keeps the order of the rows. Returns `before` itself if it has the same rows, and else shares those that it has. */
 export function tableOf(
   rows: readonly Row[],
   key: readonly string[],
@@ -17,7 +17,9 @@ export function tableOf(
     const text = textOf(row, key);
     const count = byId.has(idOf(text, 1, key)) ? (counts.get(text) ?? 1) + 1 : 1;
     if (count > 1) counts.set(text, count);
-    byId.set(idOf(text, count, key), row);
+    const id = idOf(text, count, key);
+    const old = before?.rows.get(id);
+    byId.set(id, old !== undefined && isSameRow(row, old) ? old : row);
   }
   return { rows: byId, key, ...(types && { types }), ...(unique.length > 0 && { unique }) };
 }

@@ -1,4 +1,5 @@
 /** One table in a checkpoint. A value in SQLite has its own type, so each row is also kept as SQL literals. */
+import { createHash } from "node:crypto";
 import { grouped } from "../../core/grouped.ts";
 import { differingIds, editsOf, type Rows, withEdits } from "../../model/run/layered-rows.ts";
 import type { Row, TableState } from "../../model/run/store-state.ts";
@@ -9,8 +10,8 @@ import type { RestoredTable } from "./restored-schema.ts";
 import { quoted } from "./table-shapes.ts";
 
 export interface SavedTable extends RestoredTable {
-  /** What `contentOf` gave for all rows. Null: the log has shown a write since. */
-  readonly content: string | null;
+  /** Of what `contentOf` gave for all rows. Null: the log has shown a write since. */
+  readonly digest: string | null;
   /** By rowid, or else by position. Each row has only `cells`, which is its part of the content. */
   readonly exact: Rows;
   readonly state: TableState;
@@ -30,13 +31,14 @@ export function savedTable(
   before: SavedTable | undefined,
   shared: SharedRows,
 ): SavedTable {
-  if (before?.content === content) return before;
-  const exact = exactIn(table, content);
+  const digest = content && createHash("sha1").update(content).digest("base64");
+  if (before?.digest === digest) return before;
+  const exact = exactIn(table, content, before?.exact);
   const rows = [...exact.values()].map((one) => rowOf(table, one));
   const state = tableOf(rows, table.key, before?.state, table.types, table.unique);
   return {
     ...table,
-    content,
+    digest,
     exact: shared.of(`exact ${table.name}`, exact),
     state: withRowMap(state, shared.of(`shown ${table.name}`, state.rows)),
   };
@@ -53,7 +55,7 @@ export function withWritten(table: SavedTable, rowids: readonly string[], conten
   const among = (rows: Rows): readonly Row[] =>
     ids.map((id) => rows.get(id)).flatMap((one): readonly Row[] => (one === undefined ? [] : [rowOf(table, one)]));
   if (ids.length === 0) return table;
-  return { ...table, content: null, exact, state: withRows(table.state, among(table.exact), among(exact)) };
+  return { ...table, digest: null, exact, state: withRows(table.state, among(table.exact), among(exact)) };
 }
 
 /** Statements that make the table as wanted. `edited`: rows of its state, and what they must be instead. */
@@ -104,9 +106,15 @@ function storedColumns({ columns, hasRowid }: RestoredTable): readonly string[] 
   return [...columns.map(quoted), ...(hasRowid ? ["_rowid_"] : [])];
 }
 
-function exactIn({ hasRowid }: RestoredTable, content: string): Rows {
-  const idOf = (cells: string, at: number): string => (hasRowid ? cells.slice(cells.lastIndexOf(",") + 1) : String(at));
-  return new Map((content === "" ? [] : content.split(";")).map((cells, at) => [idOf(cells, at), { cells }]));
+/** It shares the rows that `before` has. */
+function exactIn({ hasRowid }: RestoredTable, content: string, before?: Rows): Rows {
+  const entries = (content === "" ? [] : content.split(";")).map((cells, at) => {
+    const id = hasRowid ? cells.slice(cells.lastIndexOf(",") + 1) : String(at);
+    const old = before?.get(id);
+    // A part of a text would keep all of that text in memory.
+    return [id, old?.["cells"] === cells ? old : { cells: before ? Buffer.from(cells).toString() : cells }] as const;
+  });
+  return new Map(entries);
 }
 
 function rowOf({ columns }: RestoredTable, exact: Row): Row {

@@ -119,8 +119,8 @@ export class StateReader implements Disposable {
 
   async #whole(table: RestoredTable, content: string): Promise<SavedTable> {
     const before = this.saved.get(table.name);
-    if (before?.content !== content)
-      await this.#budget.admit([this.#sizeOf(table, content === "" ? 0 : content.split(";").length)]);
+    const count = content === "" ? 0 : content.split(";").length;
+    if (count > (before?.exact.size ?? 0)) await this.#budget.admit([this.#sizeOf(table, count)]);
     return savedTable(table, content, before, this.#shared);
   }
 

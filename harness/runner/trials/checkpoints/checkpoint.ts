@@ -23,6 +23,7 @@ export function tablesIn({ states }: Checkpoint): ReadonlyMap<string, TableState
 }
 
 export function changedRows(from: Checkpoint, to: Checkpoint): readonly ChangedRow[] {
+  if (to.states.every(({ tables }, at) => tables === from.states[at]?.tables)) return [];
   const [old, now] = [tablesIn(from), tablesIn(to)];
   return [...new Map([...old, ...now])].flatMap(([place, table]) => {
     const [before, after] = [old.get(place)?.rows, now.get(place)?.rows];
