@@ -9,6 +9,8 @@ import type { Barrier } from "../model/run/event.ts";
 
 /** The number of bytes before the barrier that are kept to wake the target, one at a time. */
 export const WAKE_BYTES = 6;
+/** Of a larger chunk, only so much at each end is copied. No barrier lies between them. */
+const END_BYTES = 64 * 1024;
 
 export class BarrierSocket extends Duplex {
   readonly #connection: Socket;
@@ -16,6 +18,8 @@ export class BarrierSocket extends Duplex {
   /** What is not sent yet. The first `#wakeBytes` of it may go before the release. */
   #rest: Buffer = Buffer.alloc(0);
   #wakeBytes = 0;
+  /** The middle of a large body, and how many bytes of the request follow it. */
+  #bulk: { readonly bytes: Buffer; after: number } | undefined;
   #isAtBarrier = false;
   #isOpen = false;
   #isEnded = false;
@@ -49,7 +53,7 @@ export class BarrierSocket extends Duplex {
     this.#wakeBytes = barrierAt - until;
     if (until === 0) return Promise.resolve();
     return new Promise((resolve, reject) => {
-      this.#connection.write(request.subarray(0, until), (error) => (error ? reject(error) : resolve()));
+      this.#send(request.subarray(0, until), this.#rest.length, (error) => (error ? reject(error) : resolve()));
     });
   }
 
@@ -64,7 +68,7 @@ export class BarrierSocket extends Duplex {
   /** Sends the rest of the request. Everything that is written later passes through. */
   release(): void {
     this.#isOpen = true;
-    if (this.#isAtBarrier) this.#connection.write(this.#rest);
+    if (this.#isAtBarrier) this.#send(this.#rest, 0);
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, callback: (error?: Error | null) => void): void {
@@ -72,8 +76,20 @@ export class BarrierSocket extends Duplex {
       this.#connection.write(chunk, callback);
       return;
     }
-    this.#written.push(chunk);
+    if (this.#bulk !== undefined) this.#bulk.after += chunk.length;
+    if (this.#bulk === undefined && chunk.length > 2 * END_BYTES) {
+      this.#bulk = { bytes: chunk.subarray(END_BYTES, -END_BYTES), after: END_BYTES };
+      this.#written.push(chunk.subarray(0, END_BYTES), chunk.subarray(-END_BYTES));
+    } else this.#written.push(chunk);
     callback();
+  }
+
+  /** With the bulk, if that belongs among these bytes. `after`: how many bytes of the request follow them. */
+  #send(bytes: Buffer, after: number, callback?: (error?: Error | null) => void): void {
+    const at = bytes.length + after - (this.#bulk?.after ?? 0);
+    const hasBulk = this.#bulk !== undefined && at > 0 && at <= bytes.length;
+    if (hasBulk) for (const piece of [bytes.subarray(0, at), this.#bulk?.bytes ?? ""]) this.#connection.write(piece);
+    this.#connection.write(hasBulk ? bytes.subarray(at) : bytes, callback);
   }
 
   override _read(): void {

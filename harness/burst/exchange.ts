@@ -48,7 +48,7 @@ export function openExchange(base: URL, request: HttpRequest, options: ExchangeO
   const sent = send(base, request, socket);
   const opening = open(base, connection, settlement);
   if ("error" in sent) settlement.settle({ kind: "refused", reason: sent.error.message });
-  else receive(sent.client, opening, settlement, options.bytesMax);
+  else receive(sent.client, opening, settlement, new ResponseReader(options.bytesMax, request.exact !== undefined));
   return exchangeOf(settlement, options, {
     atBarrier:
       "error" in sent ? Promise.resolve() : untilAtBarrier(sent.client, opening, socket, options.barrier, settlement),
@@ -129,12 +129,12 @@ function send(
   }
 }
 
-function receive(client: ClientRequest, opening: Opening, settlement: Settlement, bytesMax: number | undefined): void {
+function receive(client: ClientRequest, opening: Opening, settlement: Settlement, reader: ResponseReader): void {
   let hasResponse = false;
   let failure: NodeJS.ErrnoException | null = null;
   client.on("response", (response) => {
     hasResponse = true;
-    void readResponse(response, bytesMax, () => failure).then((outcome) => settlement.settle(outcome));
+    void readResponse(response, reader, () => failure).then((outcome) => settlement.settle(outcome));
   });
   // After the first bytes of a response, `readResponse` decides how it ended.
   client.on("error", (error: NodeJS.ErrnoException) => {
@@ -148,10 +148,9 @@ function receive(client: ClientRequest, opening: Opening, settlement: Settlement
 
 async function readResponse(
   response: IncomingMessage,
-  bytesMax: number | undefined,
+  reader: ResponseReader,
   failure: () => NodeJS.ErrnoException | null,
 ): Promise<Outcome> {
-  const reader = new ResponseReader(bytesMax);
   try {
     for await (const chunk of response) {
       if (!reader.add(chunk as Buffer)) return { kind: "indeterminate", reason: "oversized" };

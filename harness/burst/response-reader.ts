@@ -1,11 +1,11 @@
 /** Reads and decompresses the body of a response. One limit holds before and after decompression. */
 import { isUtf8 } from "node:buffer";
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import type { Body, Headers, Outcome } from "../model/target/operation.ts";
 import { decoded } from "./content-encoding.ts";
 
 /** No order or payment API responds with more. */
-const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
+export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 /** The history keeps this much of a response. Longer responses are compared by their digest. */
 const RECORDED_BYTES_MAX = 16 * 1024;
 /** Enough for the last events of a stream. */
@@ -16,23 +16,37 @@ const CORRUPT = Buffer.from("(not encoded as Content-Encoding says) ");
 /** Kept apart from the bodies, so that no history gets them. */
 const tails = new WeakMap<Body, string>();
 
+/** What is kept of a response above the limit. */
+interface Large {
+  readonly hash: Hash;
+  readonly head: Buffer;
+  tail: Buffer;
+}
+
 export class ResponseReader {
   readonly #chunks: Buffer[] = [];
   readonly #readMax: number;
   readonly #recordMax: number;
+  readonly #takesAnySize: boolean;
   #bytes = 0;
+  #large: Large | undefined;
 
-  /** With `bytesMax` the whole response is kept, up to this limit. By default the limits of the history hold. */
-  constructor(bytesMax?: number) {
+  /**
+   * With `bytesMax` the whole response is kept, up to this limit. By default the limits of the history hold.
+   * `takesAnySize`: a larger response, such as an export, is read too. Only its digest and its two ends are kept.
+   */
+  constructor(bytesMax?: number, takesAnySize = false) {
     this.#readMax = bytesMax ?? RESPONSE_BYTES_MAX;
     this.#recordMax = bytesMax ?? RECORDED_BYTES_MAX;
+    this.#takesAnySize = takesAnySize;
   }
 
   /** False when the response exceeds the limit. */
   add(chunk: Buffer): boolean {
     this.#bytes += chunk.length;
-    if (this.#bytes > this.#readMax) return false;
+    if (this.#bytes > this.#readMax && !this.#takesAnySize) return false;
     this.#chunks.push(chunk);
+    if (this.#bytes > this.#readMax) this.#digestChunks();
     return true;
   }
 
@@ -45,9 +59,30 @@ export class ResponseReader {
     const [only] = this.#chunks;
     const bytes = only !== undefined && this.#chunks.length === 1 ? only : Buffer.concat(this.#chunks);
     const content = decoded(bytes, headers["content-encoding"], this.#readMax);
+    if (content === "oversized" && this.#takesAnySize) this.#digestChunks();
+    if (this.#large !== undefined)
+      return { kind: "responded", status, headers, body: this.#largeBody(this.#large, headers) };
     if (content === "oversized") return { kind: "indeterminate", reason: "oversized" };
     const body = content === "corrupt" ? this.#withDigest(Buffer.concat([CORRUPT, bytes])) : this.#body(content);
     return { kind: "responded", status, headers, body };
+  }
+
+  #digestChunks(): void {
+    const head = (): Buffer => Buffer.concat(this.#chunks, Math.min(this.#recordMax, this.#bytes));
+    const large = this.#large ?? { hash: createHash("sha256"), head: head(), tail: Buffer.alloc(0) };
+    for (const chunk of this.#chunks.splice(0)) {
+      large.hash.update(chunk);
+      large.tail = Buffer.concat([large.tail, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
+    }
+    this.#large = large;
+  }
+
+  /** A compressed one stays so, and has no text. */
+  #largeBody({ hash, head, tail }: Large, headers: Headers): Body {
+    const isPlain = (headers["content-encoding"] ?? "identity") === "identity";
+    const body = { text: isPlain ? head.toString() : "", bytes: this.#bytes, digest: hash.digest("hex") };
+    if (isPlain) tails.set(body, tail.toString());
+    return body;
   }
 
   #body(bytes: Buffer): Body {

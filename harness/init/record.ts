@@ -16,6 +16,7 @@ export async function record(service: URL, options: InitOptions, signal: AbortSi
   await using proxy = await RecordingProxy.open(service, Number(options.recordPort ?? 0));
   process.stderr.write(`init records at ${proxy.url}. Send your requests there, then press Enter\n`);
   await keyPress(signal);
+  if (proxy.refusal !== undefined) throw new Failure("usage", `the client at ${proxy.url} ${proxy.refusal}`);
   if (proxy.requests.length > 0) return proxy.requests;
   const fix = process.stdin.isTTY
     ? "send them to that address before you press Enter"
@@ -31,11 +32,13 @@ export async function recordTests(
 ): Promise<readonly Recorded[]> {
   const all: Recorded[] = [];
   for (const [name, test] of Object.entries(tests)) {
-    const requests = await runTest(name, test, running, signal, RecordingProxy.open).catch((error: unknown) => {
-      if (!(error instanceof FailedTest) || error.requests.length === 0) throw error;
-      process.stderr.write(`${withoutEnvironment(error.message)}\ninit goes on with what it recorded\n`);
-      return error.requests;
-    });
+    const requests = await runTest(name, test, running, signal, { openProxy: RecordingProxy.open }).catch(
+      (error: unknown) => {
+        if (!(error instanceof FailedTest) || error.requests.length === 0) throw error;
+        process.stderr.write(`${withoutEnvironment(error.message)}\ninit goes on with what it recorded\n`);
+        return error.requests;
+      },
+    );
     all.push(...requests);
   }
   return all;

@@ -5,7 +5,6 @@ import { contentIn, contentOf } from "../runner/trials/journeys/request-content.
 import { headersOf, type Recorded, recorded } from "./recorded.ts";
 import { uploadsIn } from "./uploads.ts";
 
-const REQUESTS_MAX = 5_000;
 /** A larger body passes through, and is not kept. */
 const BODY_BYTES_MAX = 1024 * 1024;
 
@@ -33,6 +32,10 @@ export class RecordingProxy implements AsyncDisposable {
     return performance.now() - this.#recorder.activeAt;
   }
 
+  get refusal(): string | undefined {
+    return this.#recorder.limits.refusal;
+  }
+
   get requests(): readonly Recorded[] {
     return this.#all.filter((one) => one !== null);
   }
@@ -44,7 +47,6 @@ export class RecordingProxy implements AsyncDisposable {
 
 function keepingIn(all: (Recorded | null)[]): Around {
   return async (request, send) => {
-    if (all.length >= REQUESTS_MAX) return void (await send());
     const [index, atMs, sent] = [all.push(null) - 1, Date.now(), contentOf(request).bytes];
     const problem = sent.length > BODY_BYTES_MAX ? `its body has more than ${BODY_BYTES_MAX} bytes` : undefined;
     await send((status, rawHeaders, body) => {

@@ -73,7 +73,8 @@ async function proved(given: Given, name: string, session: Session): Promise<Pro
       ? {}
       : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
     const calls = running.dependencies?.log.calls ?? [];
-    const test = runTest(name, journey, running, signal).catch((error: unknown) => {
+    const tell = (count: string): void => progress.step(`running the journey ${name}: ${count}`);
+    const test = runTest(name, journey, running, signal, { tell }).catch((error: unknown) => {
       throw withGuessedCall(error, target.file, calls, files);
     });
     const requests = await withAnsweredCalls(given, calls, test, () => true);

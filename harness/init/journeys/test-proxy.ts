@@ -1,13 +1,15 @@
 /** The recorder of a run, without checkpoints. A test that passes through it meets what it meets in a run. */
 import { type Recorded, recorded } from "../../journeys/recorded.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
-import { wholeBodyOf } from "../../runner/trials/journeys/exact-request.ts";
+import { allTextsOf } from "../../runner/trials/journeys/exact-request.ts";
 import { Recorder } from "../../runner/trials/journeys/recorder.ts";
 
 export interface TestProxy extends AsyncDisposable {
   readonly url: string;
   readonly silentMs: number;
   readonly requests: readonly Recorded[];
+  /** The test has passed a limit of recordings. */
+  readonly refusal: string | undefined;
 }
 
 /** Its requests have only their lines, their times, and their responses. */
@@ -15,7 +17,7 @@ export async function openRecorder(service: URL, port: number): Promise<TestProx
   const requests: Recorded[] = [];
   const recorder = await Recorder.open(service, port, async (request, send) => {
     const { method, path, headers } = request;
-    keepSecretsOf({ headers, url: path, body: wholeBodyOf(request) });
+    for await (const body of allTextsOf(request)) keepSecretsOf({ headers, url: path, body });
     const atMs = performance.timeOrigin + performance.now();
     const outcome = await send();
     if (outcome !== null) keepSecretsOfOutcome(outcome, path);
@@ -26,6 +28,9 @@ export async function openRecorder(service: URL, port: number): Promise<TestProx
     url: recorder.url.origin,
     get silentMs() {
       return performance.now() - recorder.activeAt;
+    },
+    get refusal() {
+      return recorder.limits.refusal;
     },
     requests,
     [Symbol.asyncDispose]: () => recorder[Symbol.asyncDispose](),

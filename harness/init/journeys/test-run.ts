@@ -11,6 +11,7 @@ import type { Recorded } from "../../journeys/recorded.ts";
 import { lineOf } from "../../journeys/routes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { tellingCount } from "../../runner/trials/journeys/request-count.ts";
 import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;
@@ -20,6 +21,12 @@ const LOOK_MS = 50;
 const OUTPUT_CHARACTERS = 3_000;
 const WHERE_TO_SEND =
   "let it send them to $IDEMPROOF_URL. If it reads another variable, add --record-variable BASE_URL. If it has a fixed port, add --record-port 3000";
+
+interface Options {
+  readonly openProxy?: typeof openRecorder;
+  /** Gets the count of the requests so far, in words. */
+  readonly tell?: (count: string) => void;
+}
 
 export class FailedTest extends Failure {
   /** The service responded with an error, so its variables may be the cause. */
@@ -54,18 +61,22 @@ export async function runTest(
   { command, urlVariable, port = 0, timeoutMs = SILENCE_MS }: JourneyFile,
   { urls: [url], commands }: RunningTarget,
   signal: AbortSignal,
-  openProxy = openRecorder,
+  { openProxy = openRecorder, tell }: Options = {},
 ): Promise<readonly Recorded[]> {
   if (url === undefined || commands === undefined) throw new Error("a journey needs a service that was started");
   await using proxy = await openProxy(url, port);
   const variables = { IDEMPROOF_URL: proxy.url, ...(urlVariable && { [urlVariable]: proxy.url }) };
   const { process, log } = await commands.startTest(command, new URL(proxy.url), variables);
   const untilMs = performance.now() + WHOLE_MS;
-  while (process.exit === null && proxy.silentMs < timeoutMs && performance.now() < untilMs)
-    await sleep(LOOK_MS, undefined, { signal });
-  const [{ exit }, { requests }] = [process, proxy];
-  if (exit?.code === 0 && requests.length > 0) return requests;
+  {
+    using _ = tellingCount(() => proxy.requests.length, tell);
+    while (process.exit === null && !proxy.refusal && proxy.silentMs < timeoutMs && performance.now() < untilMs)
+      await sleep(LOOK_MS, undefined, { signal });
+  }
+  const [{ exit }, { requests, refusal }] = [process, proxy];
   if (exit === null) await process.signal("SIGKILL").then(() => process.exited);
+  if (refusal !== undefined) throw new Failure("usage", `the test of the journey ${name} ${refusal}`);
+  if (exit?.code === 0 && requests.length > 0) return requests;
   const problem =
     exit !== null
       ? `ended with ${exitInWords(exit)}${requests.length > 0 ? ", expected 0" : ` and sent no requests: ${WHERE_TO_SEND}`}`

@@ -2,7 +2,7 @@
 import { parseJson, valueAt } from "../../../core/json.ts";
 import { withValue } from "../../../core/payload-text.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { changed, fieldsOf, wholeBodyOf } from "./exact-request.ts";
+import { bodyTextOf, changed, fieldsOf } from "./exact-request.ts";
 
 export interface BodyField {
   readonly name: string;
@@ -12,7 +12,7 @@ export interface BodyField {
 }
 
 export function bodyFieldsOf(request: HttpRequest): readonly BodyField[] {
-  const text = wholeBodyOf(request);
+  const text = bodyTextOf(request);
   const document = parseJson(text);
   const withBody = (body: string): HttpRequest => changed(request, { body: Buffer.from(body) });
   const ofJson = [...fieldsOf(request).keys()].flatMap((pointer): BodyField | [] => {

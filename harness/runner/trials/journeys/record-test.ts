@@ -15,9 +15,10 @@ import type { Stage } from "../../stage.ts";
 import { type Checkpoint, changedRows } from "../checkpoints/checkpoint.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { epochMsOf, TIME } from "../checkpoints/stored-times.ts";
-import { wholeBodyOf } from "./exact-request.ts";
+import { allTextsOf, bodyTextOf } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
+import { tellingCount } from "./request-count.ts";
 import { seenQueues, type Work } from "./seen-jobs.ts";
 
 const HANGS_AFTER_MS = 60_000;
@@ -87,14 +88,24 @@ export async function recordTest(
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
   const { process, log } = await running.commands.startTest(journey.command, recorder.url, variables);
   const { timeoutMs = HANGS_AFTER_MS } = journey;
-  const isOver = () => process.exit !== null || signal.aborted || performance.now() - recorder.activeAt > timeoutMs;
-  await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
+  const { limits } = recorder;
+  const isSilent = (): boolean => performance.now() - recorder.activeAt > timeoutMs;
+  const isOver = () => process.exit !== null || signal.aborted || limits.refusal !== undefined || isSilent();
+  {
+    using _ = tellingCount(
+      () => exchanges.length,
+      (count) => stage.trialWatch?.tell(`recording ${name}: ${count}`),
+    );
+    await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
+  }
   const { exit } = process;
   if (exit === null) await process.signal("SIGKILL");
   await process.exited;
   signal.throwIfAborted();
   await recorder.drained();
   await redactAgain(log, secrets);
+  const test = `journeys.${name}: \`${journey.file ?? journey.command}\``;
+  if (limits.refusal !== undefined) throw new TestFailure("usage", redacted(`${test} ${limits.refusal}`, secrets));
   const problem =
     exit === null
       ? `hangs. If it is only slow, raise journeys.${name}.timeoutMs, which is ${timeoutMs}`
@@ -110,8 +121,8 @@ export async function recordTest(
       requests: exchanges.map(testRequestOf),
       sources: stage.target.sources ?? (() => []),
     });
-    const headline = [`\`${journey.file ?? journey.command}\` ${problem}`, advice?.sentence ?? [], output].flat();
-    const message = [`journeys.${name}: ${headline.join(". ")}`, ...(advice?.lines ?? [])].join("\n");
+    const headline = [`${test} ${problem}`, advice?.sentence ?? [], output].flat();
+    const message = [headline.join(". "), ...(advice?.lines ?? [])].join("\n");
     const failure = new TestFailure("not-ready", redacted(message, secrets));
     failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
     throw failure;
@@ -150,12 +161,13 @@ function withCheckpoints(
       .sort()
       .join();
   return async (request, send) => {
-    const body = wholeBodyOf(request);
-    const message = { headers: request.headers, url: request.path, body };
-    keepSecretsOf(message);
-    const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
-    // The present time, as in the stamp of an event, is also that of each new row.
-    for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
+    const message = { headers: request.headers, url: request.path, body: bodyTextOf(request) };
+    for await (const body of allTextsOf(request)) {
+      keepSecretsOf({ ...message, body });
+      const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
+      // The present time, as in the stamp of an event, is also that of each new row.
+      for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
+    }
     await target.untilUp();
     const before = await target.checkpoint();
     const pathTokens = tokens.hideIn(request.path, before);

@@ -12,11 +12,11 @@ import {
 } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
-import { buffer } from "node:stream/consumers";
-import { ResponseReader, responseHeaders } from "../../../burst/response-reader.ts";
+import { RESPONSE_BYTES_MAX, ResponseReader, responseHeaders } from "../../../burst/response-reader.ts";
 import { Failure, messageOf } from "../../../core/fail.ts";
 import type { HttpRequest, Outcome } from "../../../model/target/operation.ts";
 import { exactRequest, pairsOf } from "./exact-request.ts";
+import { RecordingLimits } from "./recording-limits.ts";
 
 /** They belong to one connection (RFC 9110 section 7.6.1). */
 const HOP_BY_HOP = /^(connection|keep-alive|transfer-encoding|expect|upgrade|http2-settings|te|proxy-.*)$/i;
@@ -28,7 +28,7 @@ const HIDES_VALUES = /^(accept-encoding|if-none-match|if-modified-since)$/i;
 
 /** For `linking`, requests do not take turns, and responses are plain. A person's browser may be the client. */
 type Purpose = "checkpoints" | "linking";
-/** Gets the whole response, with its raw headers. */
+/** Gets the whole response, with its raw headers. A large one has an empty body here. */
 type OnResponse = (status: number, headers: readonly string[], body: Buffer) => void;
 
 /** Calls `send` between its checkpoints. Null from `send`: the response is a stream, or has not come in time. */
@@ -41,6 +41,8 @@ export class Recorder implements AsyncDisposable {
   /** When a request last came or ended, by `performance.now()`. */
   activeAt = performance.now();
   hasUpgrades = false;
+  /** After its refusal, each request gets a 413. */
+  readonly limits = new RecordingLimits();
   readonly #server: Server;
   readonly #service: URL;
   readonly #around: Around;
@@ -89,8 +91,12 @@ export class Recorder implements AsyncDisposable {
     this.activeAt = performance.now();
     if (/websocket/i.test(incoming.headers.upgrade ?? "")) return this.#tunnel(incoming);
     // A client that has left needs no response.
-    const body = await buffer(incoming).catch(() => null);
+    const body = await this.#bodyOf(incoming).catch(() => null);
     if (body === null) return;
+    if (body === "refused")
+      return void response
+        .writeHead(413, { connection: "close" })
+        .end(`Idemproof: the client ${this.limits.refusal}\n`);
     const request = exactRequest(
       method,
       url,
@@ -108,6 +114,23 @@ export class Recorder implements AsyncDisposable {
     // `drained` has the error.
     await this.#line.then(release, () => response.destroy());
     this.activeAt = performance.now();
+  }
+
+  async #bodyOf(incoming: IncomingMessage): Promise<Buffer | "refused"> {
+    const { method = "GET", url = "/" } = incoming;
+    const { limits } = this;
+    const length = Number(incoming.headers["content-length"] ?? 0);
+    if (!limits.admitsRequest() || !limits.admitsBody(method, url, length, length)) return "refused";
+    const [whole, chunks] = [Buffer.allocUnsafeSlow(length), [] as Buffer[]];
+    let bytes = 0;
+    for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+      this.activeAt = performance.now();
+      if (length > 0) chunk.copy(whole, bytes);
+      else if (limits.admitsBody(method, url, bytes + chunk.length, chunk.length)) chunks.push(chunk);
+      else return "refused";
+      bytes += chunk.length;
+    }
+    return length > 0 ? whole : Buffer.concat(chunks);
   }
 
   /** The test gets its response after the checkpoint, so that its own next writes are not in it. */
@@ -138,13 +161,13 @@ export class Recorder implements AsyncDisposable {
           pipeline(answer, response, () => undefined);
           return resolve(null);
         }
-        const bytes = await buffer(answer);
-        onResponse?.(status, headers, bytes);
-        const reader = new ResponseReader();
-        reader.add(bytes);
+        const reader = new ResponseReader(undefined, true);
+        const begun = (): ServerResponse => (response.headersSent ? response : response.writeHead(status, headers));
+        const held = await passLargeBody(answer, reader, begun);
+        onResponse?.(status, headers, response.headersSent ? Buffer.alloc(0) : held);
         resolve(reader.outcome(status, responseHeaders(answer.headers)));
         await recorded;
-        response.writeHead(status, headers).end(bytes);
+        begun().end(held);
       };
       httpRequest({ hostname, port, method, path, headers: [...(exact?.headers ?? [])], agent: false })
         .on("response", (answer) => void receive(answer).catch(lose))
@@ -164,4 +187,31 @@ export class Recorder implements AsyncDisposable {
     service.write([`${method} ${url} HTTP/1.1`, ...lines, "", ""].join("\r\n"));
     pipeline(socket, service, socket, () => undefined);
   }
+}
+
+/** Resolves to what the client has not got: all of a small body, and the last chunk of a large one. */
+async function passLargeBody(
+  answer: IncomingMessage,
+  reader: ResponseReader,
+  begun: () => ServerResponse,
+): Promise<Buffer> {
+  const held: Buffer[] = [];
+  for await (const chunk of answer as AsyncIterable<Buffer>) {
+    reader.add(chunk);
+    if (reader.bytes > RESPONSE_BYTES_MAX) await written(begun(), Buffer.concat(held.splice(0)));
+    held.push(chunk);
+  }
+  return Buffer.concat(held);
+}
+
+/** Also resolves if the client has left. */
+function written(response: ServerResponse, bytes: Buffer): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      response.off("drain", end).off("close", end);
+      resolve();
+    };
+    if (response.destroyed || response.write(bytes)) resolve();
+    else response.on("drain", end).on("close", end);
+  });
 }

@@ -2,6 +2,7 @@
 import { decoded, encodedLike, unknownEncodingIn } from "../../../burst/content-encoding.ts";
 import { parseJson } from "../../../core/json.ts";
 import { excerpt, type HttpRequest } from "../../../model/target/operation.ts";
+import { type Outline, outlineOf } from "./body-outline.ts";
 
 /** A few kilobytes can hold gigabytes, and each changed copy of a request has its own content. */
 const CONTENT_MIB_MAX = 16;
@@ -19,14 +20,24 @@ export interface Content {
   readonly compress?: (content: Uint8Array) => Uint8Array;
 }
 
-const contents = new WeakMap<Uint8Array, Content>();
+const contents = new WeakMap<object, Content>();
+const outlines = new WeakMap<object, Outline>();
 
 export function contentOf({ headers, body, exact }: Request): Content {
   const header = headers["content-encoding"];
-  if (exact === undefined || header === undefined) return { bytes: Buffer.from(exact?.body ?? body) };
-  const content = contents.get(exact.body) ?? contentIn(Buffer.from(exact.body), header);
-  contents.set(exact.body, content);
+  if (exact === undefined) return { bytes: Buffer.from(body) };
+  if (header === undefined) return { bytes: bufferOf(exact.body) };
+  const content = contents.get(exact) ?? contentIn(bufferOf(exact.body), header);
+  contents.set(exact, content);
   return content;
+}
+
+/** Of its content. `known`: the request was made from this one. */
+export function outlineIn(request: Request, known?: Outline): Outline {
+  const owner = request.exact ?? request;
+  const outline = known ?? outlines.get(owner) ?? outlineOf(contentOf(request).bytes, request.headers["content-type"]);
+  outlines.set(owner, outline);
+  return outline;
 }
 
 export function contentIn(sent: Buffer, header = ""): Content {
@@ -50,8 +61,15 @@ export function contentIn(sent: Buffer, header = ""): Content {
 export function unreadBodies(all: readonly { readonly route: string; readonly request: Request }[]): readonly string[] {
   const sentences = all.flatMap(({ route, request }) => {
     const { problem } = contentOf(request);
+    if (problem === undefined && outlineIn(request).lacksFields)
+      return `the body of ${route} has too many fields, so a key in the body was not looked for. Let the test send fewer`;
     if (problem === undefined) return [];
     return `the body of ${route} ${problem}, so a key in the body was not looked for. Let the test send it uncompressed`;
   });
   return [...new Set(sentences)];
+}
+
+/** Without a copy. */
+function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
 }

@@ -10,7 +10,7 @@ import { keepSecretsOf } from "../../sending/recorded-secrets.ts";
 import type { Start } from "../checkpoints/clean-plays.ts";
 import type { FixedRequest, Play } from "../checkpoints/play.ts";
 import { pageOf } from "../related/known-responses.ts";
-import { changed, fieldsOf, headersOf, wholeBodyOf, withReplaced } from "./exact-request.ts";
+import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "./exact-request.ts";
 import type { JourneyRoute } from "./journey-route.ts";
 
 /** A shorter value is a setting, and no session. */
@@ -120,7 +120,7 @@ async function sendWith(
   tokens: ReadonlyMap<string, string>,
 ): Promise<Outcome | undefined> {
   const request = [...tokens].reduce((old, [from, to]) => withToken(old, from, to), one.request);
-  keepSecretsOf({ url: request.path, body: wholeBodyOf(request) });
+  keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
   const name = `${one.name} ${words}`;
   run.plays.requests.set(name, { ...one, name, request });
   await play.send([name], 0);

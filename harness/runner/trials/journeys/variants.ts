@@ -5,7 +5,7 @@ import { keepSecretsOf } from "../../sending/recorded-secrets.ts";
 import { changedRows } from "../checkpoints/checkpoint.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
 import { bodyFieldsOf } from "./body-fields.ts";
-import { changed, fieldsOf, headersOf, wholeBodyOf, withReplaced } from "./exact-request.ts";
+import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 const FIELDS_MAX = 24;
@@ -96,7 +96,7 @@ export function copyOf(
   request: HttpRequest,
 ): FixedRequest {
   // A changed secret differs from the recorded one only in its last character.
-  keepSecretsOf({ url: request.path, body: wholeBodyOf(request) });
+  keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
   return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key };
 }
 

@@ -1,0 +1,124 @@
+/**
+ * A large body without its bulk, such as its files and the later rows of an import. Keys and fields are read from the
+ * outline and changed there, so their cost does not grow with the body, and all copies of a request share the bulk.
+ */
+
+/** A body up to this size is its own outline. */
+export const WHOLE_BYTES_MAX = 1024 * 1024;
+/** A longer value, or part of a form, keeps only its two ends. */
+const VALUE_BYTES_MAX = 4 * 1024;
+const END_BYTES = 512;
+/** Of a list, and of an object, in JSON. */
+const MEMBERS_MAX = { list: 200, object: 2_000 };
+/** An outline that is still larger is given up. */
+const OUTLINE_BYTES_MAX = 4 * WHOLE_BYTES_MAX;
+/** Where a cut was: inside a value, or between two members. JSON stays valid with both, and no encoding changes the first. */
+const MARKS = { inValue: "_idemproof_cut_", between: "\r\t\r\t \t\r\t\r \r\r\t" };
+const MARK = new RegExp(Object.values(MARKS).join("|"));
+const [QUOTE, BACKSLASH, COMMA] = Buffer.from('"\\,');
+const [OPENING, CLOSING] = [[...Buffer.from("[{")], [...Buffer.from("]}")]];
+
+export interface Outline {
+  /** With a mark for each cut. */
+  readonly text: Buffer;
+  readonly cuts: readonly Buffer[];
+  /** It has too many fields, so none of them is in the text. */
+  readonly lacksFields?: boolean;
+}
+
+interface Cut {
+  readonly from: number;
+  readonly to: number;
+  readonly mark: string;
+}
+
+export function outlineOf(body: Buffer, contentType = ""): Outline {
+  if (body.length <= WHOLE_BYTES_MAX) return { text: body, cuts: [] };
+  const cuts = cutsOf(body, contentType);
+  const keptBytes = (cuts ?? []).reduce((kept, { from, to }) => kept - (to - from), body.length);
+  if (cuts !== undefined && keptBytes <= OUTLINE_BYTES_MAX) return without(body, cuts);
+  return { ...without(body, middleOf(body, 0, body.length)), lacksFields: cuts !== undefined };
+}
+
+/** The whole body, in pieces. */
+export function piecesOf({ text, cuts }: Outline): readonly Buffer[] {
+  if (cuts.length === 0) return [text];
+  // Latin-1 keeps each byte.
+  const kept = text.toString("latin1").split(MARK);
+  return kept.flatMap((one, at) => [Buffer.from(one, "latin1"), ...cuts.slice(at, at + 1)]);
+}
+
+/** False: an edit has removed a mark. */
+export function isWhole({ text, cuts }: Outline): boolean {
+  return cuts.length === 0 || text.toString("latin1").split(MARK).length === cuts.length + 1;
+}
+
+/** Undefined: it is of a kind without fields. */
+function cutsOf(body: Buffer, contentType: string): readonly Cut[] | undefined {
+  const [, boundary] = /^multipart\/.*boundary="?([^";]+)/i.exec(contentType) ?? [];
+  if (boundary !== undefined) return cutsBetween(body, `\r\n--${boundary}`);
+  if (/^\s*[[{]/.test(body.toString("latin1", 0, END_BYTES))) return cutsInJson(body);
+  return /urlencoded/i.test(contentType) ? cutsBetween(body, "&") : undefined;
+}
+
+function cutsBetween(body: Buffer, separator: string): readonly Cut[] {
+  const cuts: Cut[] = [];
+  for (let from = 0; from < body.length; ) {
+    const found = body.indexOf(separator, from + 1);
+    const to = found === -1 ? body.length : found;
+    cuts.push(...middleOf(body, from, to));
+    from = to;
+  }
+  return cuts;
+}
+
+function cutsInJson(body: Buffer): readonly Cut[] {
+  const cuts: Cut[] = [];
+  /** For each open list or object: how many more members it may have. */
+  const room: number[] = [];
+  /** The cut that ends with the list or object at this depth. */
+  let open: { readonly from: number; readonly depth: number } | undefined;
+  for (let at = 0; at < body.length; at += 1) {
+    const byte = body[at] as number;
+    if (byte === QUOTE) {
+      const from = at;
+      for (at += 1; at < body.length && body[at] !== QUOTE; at += 1) if (body[at] === BACKSLASH) at += 1;
+      if (open === undefined && at - from > VALUE_BYTES_MAX) cuts.push(...middleOf(body, from, at));
+    } else if (byte === COMMA && open === undefined && room.length > 0) {
+      room.push((room.pop() ?? 0) - 1);
+      if (room.at(-1) === 0) open = { from: at, depth: room.length };
+    } else if (OPENING.includes(byte)) room.push(byte === OPENING[0] ? MEMBERS_MAX.list : MEMBERS_MAX.object);
+    else if (CLOSING.includes(byte)) {
+      if (open?.depth === room.length) {
+        cuts.push({ from: open.from, to: at, mark: MARKS.between });
+        open = undefined;
+      }
+      room.pop();
+    }
+  }
+  return cuts;
+}
+
+function middleOf(body: Buffer, from: number, to: number): readonly Cut[] {
+  if (to - from <= VALUE_BYTES_MAX) return [];
+  return [{ from: edgeFrom(body, from + END_BYTES), to: edgeFrom(body, to - 2 * END_BYTES), mark: MARKS.inValue }];
+}
+
+/** The next place that is inside no character and no escape, if there is one nearby. */
+function edgeFrom(body: Buffer, from: number): number {
+  const near = body.toString("latin1", from, from + END_BYTES);
+  const edge =
+    /[^\\%]{5}(?=[^\x80-\xbf])|\\u[\da-c][\da-f]{3}(?=\\u[\da-c])|[^\\]\\["/bfnrt]|%[\da-f]{2}(?=%[^89ab])/i.exec(near);
+  if (edge !== null) return from + edge.index + edge[0].length;
+  let backslashes = 0;
+  while (body[from - backslashes - 1] === BACKSLASH) backslashes += 1;
+  return from - (backslashes % 2);
+}
+
+function without(body: Buffer, cuts: readonly Cut[]): Outline {
+  const kept = cuts.flatMap(({ from, mark }, at) => [body.subarray(cuts[at - 1]?.to ?? 0, from), Buffer.from(mark)]);
+  return {
+    text: Buffer.concat([...kept, body.subarray(cuts.at(-1)?.to ?? 0)]),
+    cuts: cuts.map(({ from, to }) => body.subarray(from, to)),
+  };
+}
