@@ -1,5 +1,7 @@
 /** What the restorable stores share. */
+
 import { grouped } from "../core/grouped.ts";
+import { hasLargeCell } from "../model/run/large-cells.ts";
 import { differingIds, isSameRow, type Rows, withEdits } from "../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../model/run/store-state.ts";
 import { areSameRows, rowsOf, tableOf } from "../model/run/table-state.ts";
@@ -9,7 +11,7 @@ export const RESTORE_LOCK_MS = 2_000;
 /** A table up to this size is written whole, so that a query without `order by` gives its rows in the same order. */
 export const SMALL_TABLE_ROWS = 300;
 /** Limit for the rows of the larger tables that each checkpoint scans. Above it, triggers log their writes. */
-const SCANNED_ROWS_MAX = 5_000;
+const SCANNED_ROWS_MAX = 2_000;
 /** After so many writes, a scan is cheaper than the log. */
 export const LOGGED_WRITES_MAX = 20_000;
 /** A table that keeps losing its trigger, or that cannot get one, is scanned. */
@@ -23,7 +25,11 @@ export interface Rewrite {
 /** Null: the table is as wanted. */
 export function rewriteOf(present: TableState | undefined, wanted: TableState | undefined): Rewrite | null {
   if (present === wanted) return null;
-  if (present === undefined || wanted === undefined || wanted.rows.size <= SMALL_TABLE_ROWS) {
+  if (
+    present === undefined ||
+    wanted === undefined ||
+    (wanted.rows.size <= SMALL_TABLE_ROWS && !rowsOf(wanted).some(hasLargeCell))
+  ) {
     const isSame =
       (present?.rows.size ?? 0) === (wanted?.rows.size ?? 0) && areSameRows(rowsOf(present), rowsOf(wanted));
     return isSame ? null : { removed: "all", added: rowsOf(wanted) };

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { firstOf } from "../../model/run/layered-rows.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 
-/** Its table `big` has more than 5,000 rows, and the columns `id` and `n`. */
+/** Its table `big` has more than 2,000 rows, and the columns `id` and `n`. */
 export interface LargeSubject {
   open(): Promise<RestorableStore>;
   /** Through a connection of the service that stays open. */

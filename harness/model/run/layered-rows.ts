@@ -14,7 +14,7 @@ interface Edit {
   readonly order: number;
 }
 
-type Leaf = ReadonlyMap<string, Edit>;
+export type Leaf = ReadonlyMap<string, Edit>;
 /** By two digits of the hash of an id. An edit copies only its own branch and leaf. */
 type Tree = readonly (readonly (Leaf | undefined)[] | undefined)[];
 
@@ -104,6 +104,11 @@ export function firstOf(rows: Rows): Rows {
 /** What differs from the first version. */
 export function editsOf(rows: Rows): readonly RowEdit[] {
   return editsBeside(rows, NO_ROWS);
+}
+
+/** The same edits in groups, which later versions share. */
+export function leavesOf(rows: Rows): readonly Leaf[] {
+  return treeOf(rows).flatMap((branch = []) => branch.filter((leaf) => leaf !== undefined));
 }
 
 export function isSameRow(row: Row | undefined, other: Row | undefined): boolean {

@@ -1,5 +1,6 @@
 /** Looks for a text in the rows of a table. The versions of a large table share one index. */
-import { editsOf, firstOf, hashOf, type Rows } from "./layered-rows.ts";
+import { isLargeCell } from "./large-cells.ts";
+import { firstOf, hashOf, type Leaf, leavesOf, type Rows } from "./layered-rows.ts";
 import type { Row } from "./store-state.ts";
 
 /** The rows of one page are searched as one text. */
@@ -15,7 +16,7 @@ interface Page {
 }
 
 const indexes = new WeakMap<Rows, TextIndex>();
-const editedTexts = new WeakMap<Row, string>();
+const leafTexts = new WeakMap<Leaf, string>();
 
 /** In a row's id or in a value, as JSON writes them. So a text in quotes finds only whole values. */
 export function hasText(rows: Rows, text: string): boolean {
@@ -25,10 +26,7 @@ export function hasText(rows: Rows, text: string): boolean {
   indexes.set(first, index);
   const isInFirst = ({ ids }: Page): boolean =>
     rows === first || ids.some((id) => rows.get(id) === first.get(id) && textOf(id, first.get(id)).includes(text));
-  return (
-    index.pagesWith(text).some(isInFirst) ||
-    editsOf(rows).some(([id, row]) => row !== undefined && editedText(id, row).includes(text))
-  );
+  return index.pagesWith(text).some(isInFirst) || leavesOf(rows).some((leaf) => leafText(leaf).includes(text));
 }
 
 class TextIndex {
@@ -77,12 +75,12 @@ class TextIndex {
   }
 }
 
-function editedText(id: string, row: Row): string {
-  const text = editedTexts.get(row) ?? textOf(id, row);
-  editedTexts.set(row, text);
+function leafText(leaf: Leaf): string {
+  const text = leafTexts.get(leaf) ?? [...leaf].map(([id, { row }]) => (row ? textOf(id, row) : "")).join();
+  leafTexts.set(leaf, text);
   return text;
 }
 
 function textOf(id: string, row: Row = {}): string {
-  return JSON.stringify([id, ...Object.values(row)]);
+  return JSON.stringify([id, ...Object.values(row).filter((cell) => !isLargeCell(cell))]);
 }

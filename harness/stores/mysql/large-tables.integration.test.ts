@@ -15,7 +15,7 @@ const SCHEMA = `
   insert into owners values (1, 1), (2, 2);
   create table big (id int primary key, n int, owner int,
     foreign key (owner) references owners (id) on delete cascade on update cascade);
-  insert into big values ${valuesOf(5100, (n) => `${n}, 0, ${n % 500 === 0 ? 2 : 1}`)};
+  insert into big values ${valuesOf(2100, (n) => `${n}, 0, ${n % 500 === 0 ? 2 : 1}`)};
   create table bare (n int); insert into bare values ${valuesOf(400, (n) => `${n % 3}`)};
   create table words (word varchar(9) charset utf8mb4, bytes binary(2), n int, primary key (word, bytes));
   insert into words values ${valuesOf(400, (n) => `'é${n}', x'00ff', 0`)}`;

@@ -9,7 +9,7 @@ import { PostgresSession } from "./session.ts";
 const SCHEMA = `
   create table owners (id int primary key); insert into owners values (1), (2);
   create table big (id int primary key, n int, owner int references owners on delete cascade);
-  insert into big select id, 0, 1 + (id % 500 = 0)::int from generate_series(1, 5100) id;
+  insert into big select id, 0, 1 + (id % 500 = 0)::int from generate_series(1, 2100) id;
   create unlogged table bare as select n % 3 as n from generate_series(1, 400) n;
   create table parts (id int primary key, n int) partition by hash (id);
   create table part0 partition of parts for values with (modulus 2, remainder 0);
@@ -47,7 +47,7 @@ testLargeTables(
     "delete from big where id = 2; cluster big using big_pkey; delete from big where id = 8",
     "truncate part0",
     "delete from big where id > 100",
-    "update big set n = 1; update big set n = 2; update big set n = 3; update big set n = 4",
+    "update big set n = n + 1;".repeat(10),
   ],
 );
 
@@ -62,6 +62,25 @@ test("a write that commits after a reading is in the next one", async () => {
   await slow.query("commit");
   const values = [early, await store.read()].map(({ tables }) => tables.get("big")?.rows.get("11")?.["n"]);
   expect(values).toEqual(["0", "41"]);
+});
+
+test("a table with files in its cells is restored by its rows", async () => {
+  await service.query("create table scans (n int, bytes bytea)");
+  await using store = await open();
+  const states = [await store.read()];
+  for (const n of [1, 2]) {
+    await service.query(`insert into scans values (${n}, repeat('x', 600000)::bytea)`);
+    states.push(await store.read());
+  }
+  const firstVersion = async () => (await service.query("select xmin::text from scans where n = 1")).rows;
+  const untouched = await firstVersion();
+  for (const at of [1, 2, 0]) {
+    await store.write(states[at] ?? expect.unreachable());
+    expect([(await store.read()).tables.get("scans")?.rows.size, await firstVersion()]).toEqual([
+      at,
+      at ? untouched : [],
+    ]);
+  }
 });
 
 test("more than a million rows are refused with the limit and the fix", async () => {

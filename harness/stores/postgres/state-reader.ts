@@ -1,4 +1,5 @@
 /** Reads all rows and sequences of a database. It fetches only what has changed since its last reading. */
+import { isLargeCell, LargeCells } from "../../model/run/large-cells.ts";
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { tableOf, withRowMap } from "../../model/run/table-state.ts";
 import { typesOf } from "../column-types.ts";
@@ -50,6 +51,9 @@ export class StateReader implements AsyncDisposable {
   readonly #log: WriteLog;
   readonly #budget = new RowBudget();
   readonly #shared = new SharedRows();
+  readonly #cells = new LargeCells();
+  /** The tables that have had a large cell. Only their new rows are fetched, and one by one. */
+  readonly #withFiles = new Set<string>();
   /** The names of the prepared statements, by their texts. */
   readonly #prepared = new Map<string, string>();
   #definitions = new Map<RestoredTable, string>();
@@ -165,10 +169,10 @@ export class StateReader implements AsyncDisposable {
 
   async #readScanned(table: RestoredTable, mark: string, count: number): Promise<Update> {
     const known = this.#known.get(table.name);
-    if (known === undefined || Math.min(count, known.table.state.rows.size) <= SMALL_TABLE_ROWS)
+    if (known === undefined || this.#isSmall(table, Math.min(count, known.table.state.rows.size)))
       return this.#readWhole(table, mark, count);
     const { rows } = await this.#session.query(`select string_agg(${VERSION}, ';') as versions from ${table.source}`);
-    const versions = new Set(String(rows[0].versions).split(";"));
+    const versions = new Set<string>(rows[0].versions?.split(";"));
     const fresh = [...versions].filter((version) => !known.table.has(version));
     if (fresh.length > LOGGED_WRITES_MAX) return this.#readWhole(table, mark, count);
     const gone = known.table.versions.filter((version) => !versions.has(version));
@@ -183,10 +187,11 @@ export class StateReader implements AsyncDisposable {
     mark: string | null,
   ): Promise<Update> {
     const added = new Map<string, Row>();
-    if (fresh.length > 0) await this.#fetch(table, `${selectOf(table)} where ${conditionOf(fresh)}`, added);
+    const batches = this.#withFiles.has(table.name) ? fresh.map((one) => [one]) : [fresh];
+    for (const some of batches)
+      if (some.length > 0) await this.#fetch(table, `${selectOf(table)} where ${conditionOf(some)}`, added);
     const count = known.table.state.rows.size - gone.length + added.size;
-    // The order of its rows counts again.
-    if (count <= SMALL_TABLE_ROWS) return this.#readWhole(table, mark, count);
+    if (this.#isSmall(table, count)) return this.#readWhole(table, mark, count);
     await this.#budget.admit([this.#sizeOf(table, count)]);
     return () => {
       known.table.change(gone, added);
@@ -210,9 +215,19 @@ export class StateReader implements AsyncDisposable {
     };
   }
 
-  async #fetch({ columns }: RestoredTable, text: string, into: Map<string, Row>): Promise<void> {
-    for (const row of (await this.#session.query({ text, rowMode: "array" })).rows)
-      into.set(row[0], Object.fromEntries(columns.map(({ name }, at) => [name, row[at + 1]])));
+  /** It is fetched whole, because the order of its rows counts. */
+  #isSmall({ name }: RestoredTable, count: number): boolean {
+    return count <= SMALL_TABLE_ROWS && !this.#withFiles.has(name);
+  }
+
+  async #fetch(table: RestoredTable, text: string, into: Map<string, Row>): Promise<void> {
+    for (const row of (await this.#session.query({ text, rowMode: "array" })).rows) {
+      if (row.some(isLargeCell)) this.#withFiles.add(table.name);
+      into.set(
+        row[0],
+        Object.fromEntries(table.columns.map(({ name }, at) => [name, this.#cells.shared(row[at + 1])])),
+      );
+    }
   }
 
   #sizeOf({ name, columns, source }: RestoredTable, rows: number): TableSize {

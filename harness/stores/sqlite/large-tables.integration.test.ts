@@ -9,7 +9,7 @@ import { RestorableFile } from "./restorable.ts";
 const SCHEMA = `pragma journal_mode = wal; pragma foreign_keys = on;
   create table owners (id integer primary key); insert into owners values (1), (2);
   create table big (id integer primary key, n, code unique, owner references owners on delete cascade);
-  with recursive ids(id) as (select 1 union all select id + 1 from ids where id < 5100)
+  with recursive ids(id) as (select 1 union all select id + 1 from ids where id < 2100)
     insert into big select id, 0, 'c' || id, 1 + (id % 500 = 0) from ids;
   create table bare as select id % 3 as n from big limit 400;
   create trigger own after update on big when new.n = 5 begin insert into bare values (5); end`;

@@ -1,4 +1,5 @@
 /** The changes between two checkpoints in a form that is equal for equal plays, and that holds no secret. */
+import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
@@ -30,12 +31,16 @@ export interface Masks {
   readonly isLeftOut?: (row: ChangedRow) => boolean;
 }
 
+/** Each look at a play meets the same file again. */
+let lastFile = { value: "", hash: "" };
+
 export function maskedChanges(
   from: Checkpoint,
   to: Checkpoint,
   { beganMs, secrets, deadlines, isLeftOut }: Masks,
 ): readonly StateChange[] {
   const mask = (column: string, value: string): string => {
+    if (isLargeCell(value)) return hashOfFile(value);
     const text = value
       .replace(RANDOM_ID, (id) => (holds(from, id) ? id : "<new id>"))
       .replace(TIME, (time) => dayOf(time, beganMs));
@@ -86,6 +91,11 @@ function changeOf(
   );
   if (columns.length === 0) return null;
   return { place, kind: "update", row: mask("", id), cells: masked(after, columns), was: masked(before, columns) };
+}
+
+function hashOfFile(value: string): string {
+  if (lastFile.value !== value) lastFile = { value, hash: hashed(value) };
+  return lastFile.hash;
 }
 
 /** A time keeps its distance in days, so that a period which was extended twice still shows. */

@@ -2,6 +2,7 @@
  * After a kill, the service starts and gets our readiness check, and both may write. A start without a request shows
  * these writes. Whatever else a start writes is its recovery, and counts.
  */
+import { CELL_CHARACTERS_MAX } from "../../../model/run/large-cells.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { withoutIds } from "../../../model/target/operation.ts";
 import { type ChangedRow, type Checkpoint, changedRows } from "./checkpoint.ts";
@@ -52,7 +53,7 @@ export class StartWrites {
 function writesBetween(from: Checkpoint, to: Checkpoint): readonly Write[] {
   return changedRows(from, to).flatMap(({ place, id, table, after }) =>
     table.dependency === undefined && after !== undefined
-      ? { place, id, likeness: withoutIds(JSON.stringify(after).replace(RANDOM_ID, "0")) }
+      ? { place, id, likeness: withoutIds(JSON.stringify(after).slice(0, CELL_CHARACTERS_MAX).replace(RANDOM_ID, "0")) }
       : [],
   );
 }

@@ -85,7 +85,8 @@ export function changed(
   const { compress, problem } = "content-encoding" in request.headers ? contentOf(request) : ({} as Partial<Content>);
   const isSame = outline.text.equals(old.text) && outline.cuts.every((cut, at) => cut === old.cuts[at]);
   const isKept = isSame || problem !== undefined || !isWhole(outline);
-  if (compress === undefined && old.cuts.length > 0) return sharingBulk(method, path, headers, isKept ? old : outline);
+  if (compress === undefined && old.cuts.length > 0)
+    return sharingBulk(method, path, headers, isKept ? old : outline, isKept ? exact : undefined);
   const whole = (): Uint8Array => Buffer.concat(piecesOf(outline));
   const body = isKept ? exact?.body : (compress?.(whole()) ?? whole());
   return exactRequest(method, path, headers, body ?? new Uint8Array());
@@ -117,16 +118,25 @@ export function withReplaced(request: HttpRequest, from: string, to: string): Ht
   });
 }
 
-/** Its body is put together when it is sent, and is not kept. So many copies of an upload take the memory of one. */
-function sharingBulk(method: string, path: string, given: Pairs, outline: Outline): HttpRequest {
+/**
+ * Its body is put together when it is sent, and is not kept. So many copies of an upload take the memory of one.
+ * `same` has the same body.
+ */
+function sharingBulk(
+  method: string,
+  path: string,
+  given: Pairs,
+  outline: Outline,
+  same?: HttpRequest["exact"],
+): HttpRequest {
   const pieces = piecesOf(outline);
   const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
   const { headers, raw } = framed(method, given, bytes);
-  let sent: WeakRef<Buffer> | undefined;
+  let sent: WeakRef<Uint8Array> | undefined;
   const exact = {
     headers: raw,
-    get body(): Buffer {
-      const body = sent?.deref() ?? Buffer.concat(pieces);
+    get body(): Uint8Array {
+      const body = same?.body ?? sent?.deref() ?? Buffer.concat(pieces);
       sent = new WeakRef(body);
       return body;
     },

@@ -1,6 +1,8 @@
 /** What the rows that a recording has written show about their tables and columns. */
+
 import { createHash } from "node:crypto";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
+import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { NumberEvidence, RoleEvidence } from "../../../model/run/role-evidence.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
@@ -13,7 +15,7 @@ import type { JourneyRequest } from "./journey-requests.ts";
 /** A shorter key is in other values by chance. */
 const INSIDE_CHARACTERS_MIN = 8;
 const FIELDS_MAX = 3;
-const HASH = /^(\\x)?[\da-f]{32,}$/i;
+const HASH = /^(\\x)?[\da-f]{32,1024}$/i;
 
 export function storedEvidence(
   all: readonly JourneyRequest[],
@@ -58,7 +60,10 @@ function storesResponse({ after = {} }: ChangedRow, { response }: JourneyRequest
     .flatMap((text) => text?.match(/\w+/g) ?? []);
   const hasAll = (value: string): boolean => texts.every((text) => value.includes(text));
   const decoded = (value: string): string => Buffer.from(value.replace(/^\\x/, ""), "hex").toString();
-  return texts.length > 0 && Object.values(after).some((value) => value && (hasAll(value) || hasAll(decoded(value))));
+  return (
+    texts.length > 0 &&
+    Object.values(after).some((value) => value && !isLargeCell(value) && (hasAll(value) || hasAll(decoded(value))))
+  );
 }
 
 /** It has only the key, times, hashes, and a number of its own as its id. A key of Redis may have any short mark. */
