@@ -1,7 +1,8 @@
 /** Makes a store one of several: its names are unique among them, its errors name it, and its calls take turns. */
-import { Failure, messageOf } from "../core/fail.ts";
+import { messageOf } from "../core/fail.ts";
 import { SerialQueue } from "../environment/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
+import { TooManyRows } from "./row-budget.ts";
 
 /** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its prefix before it. */
 export function namedStore(
@@ -22,7 +23,9 @@ export function namedStore(
   const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> =>
     queue.run(work).catch((cause: unknown) => {
       const message = `could not ${verb} ${name} (${messageOf(cause)})`;
-      throw cause instanceof Failure ? new Failure(cause.code, message, { cause }) : new Error(message, { cause });
+      throw cause instanceof TooManyRows
+        ? new TooManyRows(cause.code, message, { cause })
+        : new Error(message, { cause });
     });
   let last: StoreState | undefined;
   return {

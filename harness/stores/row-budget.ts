@@ -21,13 +21,16 @@ export interface TableSize {
   characters(): Promise<number>;
 }
 
+/** No trial can run, so it ends a run as a failing test does. */
+export class TooManyRows extends Failure {}
+
 /** All environments of a run share one heap. */
 const open = new Set<RowBudget>();
 
 export class RowBudget implements Disposable {
   readonly #tables = new Map<string, { readonly rows: number; readonly bytes: number }>();
 
-  /** Call it with the tables that are about to be fetched. Throws a `Failure` that names the limit and the fix. */
+  /** Call it with the tables that are about to be fetched. Throws a `TooManyRows` that names the limit and the fix. */
   async admit(sizes: readonly TableSize[]): Promise<void> {
     open.add(this);
     const grown = sizes.filter(({ name, rows }) => {
@@ -40,7 +43,10 @@ export class RowBudget implements Disposable {
     const [total, largest] = [sumOf(counts.values()), [...counts].reduce((a, b) => (b[1] > a[1] ? b : a))];
     const found = `${shown(total)} rows (${shown(largest[1])} in ${escaped(largest[0])})`;
     if (total > ROWS_MAX)
-      throw new Failure("usage", `the database has ${found}, and journeys allow ${shown(ROWS_MAX)}: seed fewer rows`);
+      throw new TooManyRows(
+        "usage",
+        `the database has ${found}, and journeys allow ${shown(ROWS_MAX)}: seed fewer rows`,
+      );
     const measured = new Map(this.#tables);
     for (const { name, rows, columns, characters } of grown) {
       const bytes = rows * (COST.rowBytes + columns * COST.cellBytes) + COST.textTimes * (await characters());
@@ -60,7 +66,7 @@ function checkHeap(bytes: number, found: string): void {
   const allowed = getHeapStatistics().heap_size_limit * HEAP_SHARE;
   if (bytes <= allowed) return;
   const enough = 2 ** Math.ceil(Math.log2(bytes / HEAP_SHARE / MIB));
-  throw new Failure(
+  throw new TooManyRows(
     "usage",
     `the database has ${found}. The checkpoints need about ${shown(bytes / MIB)} MiB, and may take ${shown(allowed / MIB)} MiB of the heap of Node.js: seed less, or set NODE_OPTIONS=--max-old-space-size=${enough}`,
   );

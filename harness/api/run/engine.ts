@@ -33,6 +33,7 @@ import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
 import { TestFailure } from "../../runner/trials/journeys/record-test.ts";
 import { stoppedBesideReports, unlessOverdue } from "../../runner/wind-down.ts";
 import { comesBackInMs } from "../../runner/work/settle.ts";
+import { TooManyRows } from "../../stores/row-budget.ts";
 import { judgedFile } from "../judged-file.ts";
 import { minimise } from "../minimise/minimise.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
@@ -225,7 +226,7 @@ async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };
-    if (error instanceof EmptiedAtStart || error instanceof TestFailure) {
+    if (error instanceof EmptiedAtStart || error instanceof TestFailure || error instanceof TooManyRows) {
       await Promise.all(stages.map(({ background }) => background.end(true)));
       throw error;
     }

@@ -1,9 +1,10 @@
 /** The SQLite files of a folder as one store, because a service may create one at any time. */
 import { statSync } from "node:fs";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { messageOf } from "../../core/fail.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { readJoined, writeJoined } from "../joined-state.ts";
 import { namedStore } from "../named-store.ts";
+import { TooManyRows } from "../row-budget.ts";
 import { RestorableFile } from "./restorable.ts";
 
 type Search = () => Promise<readonly { readonly path: string; readonly name: string }[]>;
@@ -65,7 +66,7 @@ export class FoundDatabases implements RestorableStore {
     } catch (error) {
       await store[Symbol.asyncDispose]();
       const fix =
-        error instanceof Failure ? "" : ": check that another process can open the file while the service runs";
+        error instanceof TooManyRows ? "" : ": check that another process can open the file while the service runs";
       this.#failures.set(path, `${name} is not restored, because Idemproof ${messageOf(error)}${fix}`);
       return null;
     }
