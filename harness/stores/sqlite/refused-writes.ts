@@ -4,6 +4,7 @@
  */
 
 import type { SqliteControls, SqliteWrite } from "../../model/run/controls.ts";
+import { noteOwnTriggers } from "./own-triggers.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
 import { isSqlite, sqliteFilesBelow } from "./scratch-files.ts";
 import { quoted } from "./table-shapes.ts";
@@ -30,8 +31,10 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
       const write = writes[moment - 1];
       if (write === undefined) return async () => ({ hasFired: false });
       await run(path, [trigger(REFUSAL, "before", write, "select raise(fail, 'database or disk is full')")]);
+      noteOwnTriggers(path, 1);
       return async () => {
         await run(path, [`drop trigger if exists ${REFUSAL}`]);
+        noteOwnTriggers(path, 1);
         return { hasFired: true, place: `${WORDS[write.verb]} ${write.table}` };
       };
     },

@@ -4,6 +4,7 @@ import type { RestorableStore, StoreState } from "../../model/run/store-state.ts
 import { editedRows, RESTORE_LOCK_MS, WATCH_TRIES_MAX, worthWatching } from "../restoring.ts";
 import { sqlText } from "../written-row.ts";
 import { headOf } from "./file-copy.ts";
+import { noteOwnTriggers } from "./own-triggers.ts";
 import { SEQUENCES } from "./restored-schema.ts";
 import { rewriting } from "./saved-table.ts";
 import { type Saved, StateReader } from "./state-reader.ts";
@@ -25,7 +26,7 @@ export class RestorableFile implements RestorableStore {
   constructor(path: string, signal: AbortSignal, scratch?: string, logsWrites = false) {
     this.#path = path;
     this.#file = new WatchedFile(path, signal, { timeoutMs: RESTORE_LOCK_MS, scratch });
-    this.#reader = new StateReader(this.#file);
+    this.#reader = new StateReader(this.#file, path);
     this.#watchTriesLeft = logsWrites ? WATCH_TRIES_MAX : 0;
   }
 
@@ -60,7 +61,7 @@ export class RestorableFile implements RestorableStore {
       ...triggers.map(({ sql }) => sql.replace(/^create trigger /i, "$&watched.")),
       ...(anchor ? [forgetting(anchor)] : []),
     ]);
-    this.#reader.noteSchemaChanges(2 * triggers.length);
+    noteOwnTriggers(this.#path, 2 * triggers.length);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -4,7 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import { differingIds, editsOf, type Rows, withEdits } from "../../model/run/layered-rows.ts";
 import type { Row, TableState } from "../../model/run/store-state.ts";
 import { cellOf, tableOf, withRowMap, withRows } from "../../model/run/table-state.ts";
-import type { SharedRows } from "../restoring.ts";
+import { type SharedRows, SMALL_TABLE_ROWS } from "../restoring.ts";
 import { sqlText } from "../written-row.ts";
 import type { RestoredTable } from "./restored-schema.ts";
 import { quoted } from "./table-shapes.ts";
@@ -34,6 +34,13 @@ export function savedTable(
   const digest = content && createHash("sha1").update(content).digest("base64");
   if (before?.digest === digest) return before;
   const exact = exactIn(table, content, before?.exact);
+  if (
+    before !== undefined &&
+    table.hasRowid &&
+    isLike(before, table) &&
+    Math.min(exact.size, before.exact.size) > SMALL_TABLE_ROWS
+  )
+    return { ...withExact(before, differingIds(before.exact, exact), exact), digest };
   const rows = [...exact.values()].map((one) => rowOf(table, one));
   const state = tableOf(rows, table.key, before?.state, table.types, table.unique);
   return {
@@ -46,7 +53,17 @@ export function savedTable(
 
 /** `content` has those of the rows with these rowids that still exist. */
 export function withWritten(table: SavedTable, rowids: readonly string[], content: string): SavedTable {
-  const present = exactIn(table, content);
+  return withExact(table, rowids, exactIn(table, content));
+}
+
+/** Only the name of a table is certain to stay. */
+function isLike(one: RestoredTable, other: RestoredTable): boolean {
+  const formOf = ({ columns, key, unique, types, hasRowid, hasUniqueIndex }: RestoredTable): string =>
+    JSON.stringify([columns, key, unique, types, hasRowid, hasUniqueIndex]);
+  return formOf(one) === formOf(other);
+}
+
+function withExact(table: SavedTable, rowids: readonly string[], present: Rows): SavedTable {
   const exact = withEdits(
     table.exact,
     rowids.map((rowid) => [rowid, present.get(rowid)]),

@@ -4,6 +4,7 @@ import { rowsOf } from "../../model/run/table-state.ts";
 import { SharedRows, SMALL_TABLE_ROWS } from "../restoring.ts";
 import { RowBudget, type TableSize } from "../row-budget.ts";
 import type { TextRow } from "./file-process.ts";
+import { ownTriggersIn } from "./own-triggers.ts";
 import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema, SEQUENCES } from "./restored-schema.ts";
 import { contentOf, type SavedTable, savedTable, withWritten } from "./saved-table.ts";
 import { quoted } from "./table-shapes.ts";
@@ -25,14 +26,17 @@ export class StateReader implements Disposable {
   /** Undefined: the next reading cannot use the log. */
   anchor: Anchor | undefined;
   readonly #file: WatchedFile;
+  readonly #path: string;
   readonly #budget = new RowBudget();
   readonly #shared = new SharedRows();
   #watched: readonly RestoredTable[] = [];
   /** Most tables of a large product never get a row, and the query for the content of each would take long to plan. */
   #unused: ReadonlySet<RestoredTable> = new Set();
+  /** Without the changes that the run has made. */
   #version = Number.NaN;
 
-  constructor(file: WatchedFile) {
+  constructor(file: WatchedFile, path: string) {
+    this.#path = path;
     this.#file = file;
   }
 
@@ -44,11 +48,6 @@ export class StateReader implements Disposable {
   /** Those that could have a log, and have none. */
   get unwatched(): readonly RestoredTable[] {
     return this.schema.tables.filter((one) => one.hasRowid && !one.isInternal && !this.#watched.includes(one));
-  }
-
-  /** Call it after own statements that have left the schema as it was. */
-  noteSchemaChanges(count: number): void {
-    this.#version += count;
   }
 
   async read(): Promise<void> {
@@ -66,7 +65,6 @@ export class StateReader implements Disposable {
   }
 
   async #readSchema(): Promise<void> {
-    this.anchor = undefined;
     const schema = await readSchema(this.#file);
     const counts = await this.#file.read(schema.tables.map(countOf));
     await this.#budget.admit(schema.tables.map((table, at) => this.#sizeOf(table, Number(valueIn(counts[at])))));
@@ -78,7 +76,7 @@ export class StateReader implements Disposable {
     this.schema = schema;
   }
 
-  /** False: the schema has changed, or the log has a gap. */
+  /** False: the schema has changed. */
   async #readTables(): Promise<boolean> {
     const { anchor } = this;
     // The order of the rows counts in a small table.
@@ -93,8 +91,9 @@ export class StateReader implements Disposable {
     const checks = [SCHEMA_MARK, SCHEMA_VERSION, filledAmong([...this.#unused])];
     const [mark, version, filled, ...results] = await this.#file.read([...checks, ...queries, ...ofLog]);
     const [[last] = [], isAnchored] = results.slice(queries.length);
-    const hasGap = anchor !== undefined && (!isAnchored?.length || Number(valueIn(version)) !== this.#version);
-    if (valueIn(mark) !== this.schema.mark || hasGap) return false;
+    const ofOthers = Number(valueIn(version)) - ownTriggersIn(this.#path);
+    if (anchor !== undefined && (!isAnchored?.length || ofOthers !== this.#version)) return this.#withoutLog();
+    if (valueIn(mark) !== this.schema.mark) return false;
     const unused = [...this.#unused].filter((_, at) => valueIn(filled)[at] === "0");
     if (unused.length < this.#unused.size) {
       this.#unused = new Set(unused);
@@ -107,14 +106,20 @@ export class StateReader implements Disposable {
         before && logged.includes(table)
           ? withChanges(before, result?.[0] ?? [])
           : await this.#whole(table, valueIn(result));
-      if (now === null) return false;
+      if (now === null) return this.#withoutLog();
       saved.set(table.name, now);
     }
     await this.#budget.admit([...saved.values()].map((table) => this.#sizeOf(table, table.exact.size)));
     this.saved = saved;
-    this.#version = Number(valueIn(version));
+    this.#version = ofOthers;
     this.anchor = last && { position: String(last[0]), number: String(last[1]) };
     return true;
+  }
+
+  /** For a log that may have a gap. */
+  #withoutLog(): Promise<boolean> {
+    this.anchor = undefined;
+    return this.#readTables();
   }
 
   async #whole(table: RestoredTable, content: string): Promise<SavedTable> {
