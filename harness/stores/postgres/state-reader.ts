@@ -40,6 +40,9 @@ export interface Hidden {
 const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_class
   where relkind = 'm' and relispopulated order by oid`;
 
+/** A table with partitions has no pages of its own, so it must not be among these. */
+const UNUSED = "select array(select id::text from unnest($1::oid[]) id where pg_relation_size(id) = 0) as ids";
+
 /** The driver keeps a whole result in a form that takes several times its memory. */
 const BATCH_ROWS = 10_000;
 
@@ -125,7 +128,8 @@ export class StateReader implements AsyncDisposable {
     const { marks, versions } = await this.#log.since(this.#snapshot);
     const updates: Update[] = [];
     const scanned: RestoredTable[] = [];
-    for (const table of this.schema.tables) {
+    const unused = await this.#unusedTables();
+    for (const table of this.schema.tables.filter(({ id }) => !unused.has(id))) {
       const known = this.#known.get(table.name);
       const isLogged = versions !== null && known?.trigger !== undefined && known.trigger === marks.get(table.id);
       const written = versions?.get(table.id);
@@ -143,6 +147,15 @@ export class StateReader implements AsyncDisposable {
     if (largeObjects.length > 0)
       tables.set(LARGE_OBJECTS, largeObjectTable(largeObjects, tables, this.#tables.get(LARGE_OBJECTS)));
     this.#tables = tables;
+  }
+
+  /** The ids of the tables that still have no page. Most tables of a large product never get one. */
+  async #unusedTables(): Promise<ReadonlySet<string>> {
+    const isEmpty = ({ name, source }: RestoredTable) =>
+      source.startsWith("only ") && this.#known.get(name)?.mark === "";
+    const ids = this.schema.tables.filter(isEmpty).map(({ id }) => id);
+    const { rows } = await this.#session.query<{ ids: string[] }>({ name: "unused", text: UNUSED, values: [ids] });
+    return new Set(rows[0]?.ids);
   }
 
   /** `written`: the versions that have come or gone. */
