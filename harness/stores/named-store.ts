@@ -2,6 +2,7 @@
 import { messageOf } from "../core/fail.ts";
 import { SerialQueue } from "../environment/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
+import { TooManyRows } from "./row-budget.ts";
 
 /** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its prefix before it. */
 export function namedStore(
@@ -21,10 +22,23 @@ export function namedStore(
   const queue = new SerialQueue();
   const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> =>
     queue.run(work).catch((cause: unknown) => {
-      throw new Error(`could not ${verb} ${name} (${messageOf(cause)})`, { cause });
+      const message = `could not ${verb} ${name} (${messageOf(cause)})`;
+      throw cause instanceof TooManyRows
+        ? new TooManyRows(cause.code, message, { cause })
+        : new Error(message, { cause });
     });
+  let last: StoreState | undefined;
   return {
-    read: async () => renamed(await inTurn("read", () => store.read()), shown),
+    read: async () => {
+      const state = renamed(await inTurn("read", () => store.read()), shown);
+      // A long test has thousands of checkpoints, and most of them change nothing.
+      last = {
+        ...state,
+        tables: orEqual(state.tables, last?.tables),
+        counters: orEqual(state.counters, last?.counters),
+      };
+      return last;
+    },
     write: (state) => inTurn("restore", () => store.write(renamed(state, own))),
     [Symbol.asyncDispose]: () => store[Symbol.asyncDispose](),
   };
@@ -33,4 +47,8 @@ export function namedStore(
 function renamed(state: StoreState, nameOf: (name: string) => string): StoreState {
   const each = <Value>(all: ReadonlyMap<string, Value>) => new Map([...all].map(([name, one]) => [nameOf(name), one]));
   return { ...state, tables: each(state.tables), counters: each(state.counters) };
+}
+
+function orEqual<Value>(fresh: ReadonlyMap<string, Value>, old: ReadonlyMap<string, Value> | undefined) {
+  return old?.size === fresh.size && [...fresh].every(([name, value]) => old.get(name) === value) ? old : fresh;
 }

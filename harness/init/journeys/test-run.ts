@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
+import type { ResponseAdvice } from "../../environment/dependencies/poor-responses.ts";
 import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
@@ -11,6 +12,7 @@ import type { Recorded } from "../../journeys/recorded.ts";
 import { lineOf } from "../../journeys/routes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { tellingCount } from "../../runner/trials/journeys/request-count.ts";
 import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;
@@ -21,26 +23,36 @@ const OUTPUT_CHARACTERS = 3_000;
 const WHERE_TO_SEND =
   "let it send them to $IDEMPROOF_URL. If it reads another variable, add --record-variable BASE_URL. If it has a fixed port, add --record-port 3000";
 
+interface Options {
+  readonly openProxy?: typeof openRecorder;
+  /** Gets the count of the requests so far, in words. */
+  readonly tell?: (count: string) => void;
+}
+
 export class FailedTest extends Failure {
   /** The service responded with an error, so its variables may be the cause. */
   readonly wasRefused: boolean;
   readonly requests: readonly Recorded[];
   readonly problem: string;
+  /** It says what to write into the response of a mock. */
+  readonly hasAdvice: boolean;
 
-  constructor(problem: string, output: string, requests: readonly Recorded[], advice?: string) {
+  constructor(problem: string, output: string, requests: readonly Recorded[], advice?: ResponseAdvice) {
     const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
     const { status = 0, body = "" } = refused?.reply ?? {};
     const shown = shownResponse(status, withoutEnvironment(body));
     const before = refused && `Before that, ${lineOf(refused.request)} got ${status}`;
     const lines = [
-      [problem, before, advice].filter(Boolean).join(". "),
+      [problem, before, advice?.sentence].filter(Boolean).join(". "),
       ...(refused ? [`that response: ${shown}`] : []),
       ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
+      ...(advice?.lines ?? []),
     ];
     super("not-ready", lines.join("\n  "), { refusal: refused && { status, shown }, log: output });
     this.wasRefused = refused !== undefined;
     this.requests = requests;
     this.problem = problem;
+    this.hasAdvice = advice !== undefined;
   }
 }
 
@@ -50,7 +62,7 @@ export async function runTest(
   { command, urlVariable, port = 0, timeoutMs = SILENCE_MS }: JourneyFile,
   running: RunningTarget,
   signal: AbortSignal,
-  openProxy = openRecorder,
+  { openProxy = openRecorder, tell }: Options = {},
 ): Promise<readonly Recorded[]> {
   const {
     urls: [url],
@@ -62,11 +74,15 @@ export async function runTest(
   const { process, log } = await commands.startTest(command, new URL(proxy.url), variables);
   const began = performance.now();
   const untilMs = began + WHOLE_MS;
-  while (process.exit === null && proxy.silentMs < timeoutMs && performance.now() < untilMs)
-    await sleep(LOOK_MS, undefined, { signal });
-  const [{ exit }, { requests }] = [process, proxy];
-  if (exit?.code === 0 && requests.length > 0) return requests;
+  {
+    using _ = tellingCount(() => proxy.requests.length, tell);
+    while (process.exit === null && !proxy.refusal && proxy.silentMs < timeoutMs && performance.now() < untilMs)
+      await sleep(LOOK_MS, undefined, { signal });
+  }
+  const [{ exit }, { requests, refusal }] = [process, proxy];
   if (exit === null) await process.signal("SIGKILL").then(() => process.exited);
+  if (refusal !== undefined) throw new Failure("usage", `the test of the journey ${name} ${refusal}`);
+  if (exit?.code === 0 && requests.length > 0) return requests;
   const problem =
     exit !== null
       ? `ended with ${exitInWords(exit)}${requests.length > 0 ? ", expected 0" : ` and sent no requests: ${WHERE_TO_SEND}`}`

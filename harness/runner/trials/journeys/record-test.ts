@@ -1,6 +1,8 @@
 /** Runs the command of a journey once, and takes a checkpoint before and after each of its requests. */
 import { readFile, writeFile } from "node:fs/promises";
 import { Failure } from "../../../core/fail.ts";
+import { adviceOnResponses, type TestRequest } from "../../../environment/dependencies/poor-responses.ts";
+import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../../environment/start/likely-fix.ts";
 import { until } from "../../../environment/until.ts";
@@ -14,9 +16,10 @@ import type { Stage } from "../../stage.ts";
 import { type Checkpoint, changedRows } from "../checkpoints/checkpoint.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { epochMsOf, TIME } from "../checkpoints/stored-times.ts";
-import { wholeBodyOf } from "./exact-request.ts";
+import { allTextsOf, bodyTextOf } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
+import { tellingCount } from "./request-count.ts";
 import { seenQueues, type Work } from "./seen-jobs.ts";
 
 const HANGS_AFTER_MS = 60_000;
@@ -46,6 +49,8 @@ export interface Exchanged {
   readonly way: string;
   /** The tables that it has read. */
   readonly reads: readonly string[];
+  /** Those that it or its work has called. */
+  readonly dependencies: readonly string[];
 }
 
 export interface RecordedTest {
@@ -72,25 +77,37 @@ export async function recordTest(
   if (service === undefined || running.commands === undefined)
     throw new TestFailure("usage", "a journey needs `start`");
   const exchanges: (Exchanged & Work)[] = [];
+  const calls = running.dependencies?.log.calls ?? [];
+  const earlierCalls = calls.length;
   const endFileWatch = await running.containerFiles?.watch();
   await using recorder = await Recorder.open(
     service,
     journey.port ?? 0,
-    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets)),
+    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), calls),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
   const { origin } = recorder.url;
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
   const began = performance.now();
   const { process, log } = await running.commands.startTest(journey.command, recorder.url, variables);
   const { timeoutMs = HANGS_AFTER_MS } = journey;
-  const isOver = () => process.exit !== null || signal.aborted || performance.now() - recorder.activeAt > timeoutMs;
-  await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
+  const { limits } = recorder;
+  const isSilent = (): boolean => performance.now() - recorder.activeAt > timeoutMs;
+  const isOver = () => process.exit !== null || signal.aborted || limits.refusal !== undefined || isSilent();
+  {
+    using _ = tellingCount(
+      () => exchanges.length,
+      (count) => stage.trialWatch?.tell(`recording ${name}: ${count}`),
+    );
+    await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
+  }
   const { exit } = process;
   if (exit === null) await process.signal("SIGKILL");
   await process.exited;
   signal.throwIfAborted();
   await recorder.drained();
   await redactAgain(log, secrets);
+  const test = `journeys.${name}: \`${journey.file ?? journey.command}\``;
+  if (limits.refusal !== undefined) throw new TestFailure("usage", redacted(`${test} ${limits.refusal}`, secrets));
   const problem =
     exit === null
       ? `hangs. If it is only slow, raise journeys.${name}.timeoutMs, which is ${timeoutMs}`
@@ -101,10 +118,15 @@ export async function recordTest(
     const lines = (await endOfLog(log)).trimEnd().split("\n").slice(-OUTPUT_LINES);
     const output = lines.join("") === "" ? "It wrote nothing" : `Its output (${log}):\n  ${lines.join("\n  ")}`;
     const cause = await failedProcessText(running, began);
-    const failure = new TestFailure(
-      "not-ready",
-      redacted(`${cause}journeys.${name}: \`${journey.file ?? journey.command}\` ${problem}. ${output}`, secrets),
-    );
+    const advice = adviceOnResponses({
+      dependencies: stage.target.file.dependencies ?? {},
+      calls: calls.slice(earlierCalls),
+      requests: exchanges.map(testRequestOf),
+      sources: stage.target.sources ?? (() => []),
+    });
+    const headline = [`${cause}${test} ${problem}`, advice?.sentence ?? [], output].flat();
+    const message = [headline.join(". "), ...(advice?.lines ?? [])].join("\n");
+    const failure = new TestFailure("not-ready", redacted(message, secrets));
     failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
     throw failure;
   }
@@ -112,6 +134,11 @@ export async function recordTest(
   await endFileWatch?.();
   for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
   return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
+}
+
+function testRequestOf({ request: { method }, outcome, before }: Exchanged): TestRequest {
+  const status = outcome?.kind === "responded" ? outcome.status : undefined;
+  return { method, status, atMs: before.atMs - Date.now() + performance.now() };
 }
 
 /** A test may print a secret before it sends it. */
@@ -127,6 +154,7 @@ function withCheckpoints(
   exchanges: (Exchanged & Work)[],
   pauseMs: number,
   tokens: PathTokens,
+  calls: readonly SeenCall[],
 ): Around {
   const { gate } = target;
   /** A route that had no late work gets no pause the next time. */
@@ -136,18 +164,19 @@ function withCheckpoints(
       .sort()
       .join();
   return async (request, send) => {
-    const body = wholeBodyOf(request);
-    const message = { headers: request.headers, url: request.path, body };
-    keepSecretsOf(message);
-    const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
-    // The present time, as in the stamp of an event, is also that of each new row.
-    for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
+    const message = { headers: request.headers, url: request.path, body: bodyTextOf(request) };
+    for await (const body of allTextsOf(request)) {
+      keepSecretsOf({ ...message, body });
+      const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
+      // The present time, as in the stamp of an event, is also that of each new row.
+      for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
+    }
     await target.untilUp();
     const before = await target.checkpoint();
     const pathTokens = tokens.hideIn(request.path, before);
     tokens.learnFrom(message);
     gate.reset();
-    const from = performance.now();
+    const [from, earlierCalls] = [performance.now(), calls.length];
     // The log of the service waits until the secrets of the response are known.
     const outcome = await asLogin(async () => {
       const got = await gate.asking(send);
@@ -169,6 +198,19 @@ function withCheckpoints(
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
     const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
-    exchanges.push({ request, pathTokens, outcome, tookMs, before, responded, settled, way, reads, ofJobs });
+    const dependencies = [...new Set(calls.slice(earlierCalls).map(({ dependency }) => dependency))];
+    exchanges.push({
+      request,
+      pathTokens,
+      outcome,
+      tookMs,
+      before,
+      responded,
+      settled,
+      way,
+      reads,
+      dependencies,
+      ofJobs,
+    });
   };
 }
