@@ -212,7 +212,8 @@ export class Gate implements Disposable {
       const point = this.#writes.pointOf(passing, flight.statement?.name ?? name, written);
       if (statement.locks && session.isInTransaction) this.#locking.add(session);
       if (written && !this.isUnasked) this.#polls.disturb();
-      if (point?.commits) this.#polls.wrote(point.commits);
+      // A restarted worker has a new heartbeat, which is no known poll. The jobs of its queue have their own wait.
+      if (point?.commits && !flight.statement?.name.endsWith(OF_QUEUE)) this.#polls.wrote(point.commits);
       if (point) this.#hear(flight, point);
     }
     if (!session.isInTransaction) this.#locking.delete(session);

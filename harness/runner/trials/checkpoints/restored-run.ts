@@ -21,6 +21,7 @@ import { takeSteps } from "./play-steps.ts";
 import { jobsIn } from "./queue-jobs.ts";
 import { conditionsOf } from "./race-conditions.ts";
 import type { RestoreOptions } from "./restorable-target.ts";
+import { Turn } from "./turn.ts";
 
 /** A burst can miss its race. */
 const SECOND_PLAYS = { burst: 8, other: 2 };
@@ -46,6 +47,7 @@ export class RestoredRun {
   /** The next writing requests of the journey, which may repair what a fault has left. */
   later: readonly FixedRequest[] = [];
   readonly findings: Findings;
+  readonly turn = new Turn<Played | null>();
   /** The number of the last play in which the recorded request did its work. */
   #provenIn = 0;
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
@@ -148,8 +150,11 @@ export class RestoredRun {
 
   /** Null: it was not reached, or its kind has failed often enough. */
   async try(plan: TrialPlan): Promise<Played | null> {
+    return this.findings.hasEnoughLike(plan) ? null : this.turn.play(plan, () => this.#try(plan));
+  }
+
+  async #try(plan: TrialPlan): Promise<Played | null> {
     const { findings } = this;
-    if (findings.hasEnoughLike(plan)) return null;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
     findings.noteTry(plan, first !== null);
@@ -164,7 +169,7 @@ export class RestoredRun {
     const review = findings.has(plan, first.review) ? first.review : await this.#reviewInFull(first);
     if (review.level === "note") findings.add(plan, review);
     const isNew = isWrong(review) && !findings.has(plan, review);
-    if (isNew && (await this.#isCausedByAge(plan, first.play))) return this.try(plan);
+    if (isNew && (await this.#isCausedByAge(plan, first.play))) return this.#try(plan);
     const second = isNew ? await this.confirm(plan) : null;
     this.trials.push(first.play.record());
     if (second === null) return { ...first, review };

@@ -13,6 +13,13 @@ export class Agenda {
   /** The routes that neither a restart nor a new recording has cured. */
   readonly incurable = new Set<string>();
 
+  /** The routes whose trials or restarts take long. They wait until the others have had their races. */
+  readonly slow = new Set<string>();
+
+  isDue(route: string): boolean {
+    return this.round > 0 || !this.slow.has(route);
+  }
+
   get doneCount(): number {
     return [...this.#done.values()].reduce((sum, { size }) => sum + size, 0);
   }

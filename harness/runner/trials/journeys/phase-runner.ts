@@ -1,5 +1,6 @@
 /** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { expiredTokenIn } from "../checkpoints/expired-token.ts";
 import { jobOf } from "../checkpoints/own-trials.ts";
 import { ControlLost } from "../checkpoints/restored-run.ts";
 import type { Agenda } from "./agenda.ts";
@@ -7,6 +8,8 @@ import type { JourneyRoute } from "./journey-route.ts";
 import type { ListedPhase } from "./phases.ts";
 
 const LOOK_EVERY_MS = 20;
+/** After this time in one phase, a route lets the others go first. */
+const TURN_MS = 15_000;
 
 /** The journey in its first environment. */
 interface Shared {
@@ -30,14 +33,15 @@ export class PhaseRunner {
 
   /** Resolves when each route has had these phases, or no longer plays clean here. */
   async run(phases: readonly ListedPhase[]): Promise<void> {
-    const { busy } = this.#agenda;
+    const { busy, slow } = this.#agenda;
     let restarted: JourneyRoute | undefined;
     for (;;) {
       const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
       if (open.length === 0 && !this.#agenda.reopen()) return;
       const free = open.filter(({ route }) => !busy.has(route.run.name));
       // The memory of the service suits a route that has had a restart, until another route plays.
-      const next = free.find(({ route }) => route === restarted) ?? free[0];
+      const next =
+        free.find(({ route }) => route === restarted) ?? free.find(({ route }) => !slow.has(route.run.name)) ?? free[0];
       if (next === undefined) await sleep(LOOK_EVERY_MS);
       else {
         const { phase, route } = next;
@@ -51,7 +55,10 @@ export class PhaseRunner {
   }
 
   #lacking({ title }: ListedPhase): readonly JourneyRoute[] {
-    return this.#routes.filter(({ run }) => !run.facts.notTested && !this.#agenda.doneOn(run.name).has(title));
+    const agenda = this.#agenda;
+    return this.#routes.filter(
+      ({ run }) => !run.facts.notTested && agenda.isDue(run.name) && !agenda.doneOn(run.name).has(title),
+    );
   }
 
   async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
@@ -59,9 +66,16 @@ export class PhaseRunner {
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     if (this.#gets(phase, route)) {
       run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
-      await (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
+      const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
+      if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);
     }
     if (!run.facts.notTested) this.#agenda.doneOn(run.name).add(phase.title);
+  }
+
+  /** A route that has had a restart would need another one after the others. */
+  #turnMsOf({ restarts }: ListedPhase, { run }: JourneyRoute): number {
+    const keepsTurn = restarts || this.#routes.length === 1 || run.plays.restartCount > 0;
+    return keepsTurn || this.#agenda.slow.has(run.name) ? Infinity : TURN_MS;
   }
 
   /** After a plain repeat has failed, every other trial would show the same. */
@@ -80,7 +94,7 @@ export class PhaseRunner {
     }
     if (run.facts.notTested) return;
     if (this.#restarts === "harmless") await this.#play(phase, route);
-    if (this.#restarts === "harmless" && !run.facts.notTested) return;
+    if (this.#restarts === "harmless" && (!run.facts.notTested || expiredTokenIn(route.request.request))) return;
     delete run.facts.notTested;
     this.#restarts = "end-sessions";
     run.omitted.add("some kills were not tested: after a restart, the service no longer accepts the recorded requests");

@@ -38,13 +38,9 @@ export class Rounds {
   #play(routes: readonly JourneyRoute[]): Promise<void> {
     const journey = this.#journey;
     journey.compareRepeats();
-    const due = routes.filter((one) => this.#isDue(one));
-    return new PhaseRunner(journey, due, this.#isQuick).run(phasesUpTo(journey.agenda.round));
-  }
-
-  /** A route with a slow restart before each play waits until the others have had their races. */
-  #isDue({ run: { plays } }: JourneyRoute): boolean {
-    return this.#journey.agenda.round > 0 || !(plays.restoring.restarts && plays.hasSlowRestarts);
+    for (const { run } of routes)
+      if (run.plays.restoring.restarts && run.plays.hasSlowRestarts) journey.agenda.slow.add(run.name);
+    return new PhaseRunner(journey, routes, this.#isQuick).run(phasesUpTo(journey.agenda.round));
   }
 
   /** Each route has its trials while the memory of the service suits it. Those that restart anyway come last. */
@@ -81,9 +77,10 @@ export class Rounds {
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
     const lacksTrials = (name: string) => phasesUpTo(agenda.round).some(({ title }) => !agenda.doneOn(name).has(title));
-    const isOpen = (route: JourneyRoute) => route.run.facts.answer !== "untested" && this.#isDue(route);
-    return [...routes].flatMap(([name, route]) =>
-      isOpen(route) && lacksTrials(name) && !agenda.incurable.has(name) ? name : [],
+    return [...routes].flatMap(([name, { run }]) =>
+      run.facts.answer !== "untested" && agenda.isDue(name) && lacksTrials(name) && !agenda.incurable.has(name)
+        ? name
+        : [],
     );
   }
 }
