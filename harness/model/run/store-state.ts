@@ -37,6 +37,8 @@ export interface StoreState {
   readonly counters: ReadonlyMap<string, bigint>;
   /** Left out if the store has no queue of a known kind. */
   readonly jobs?: JobState;
+  /** Only with delayed jobs: when the first of them is due, by `Date.now()`. */
+  readonly nextJobAtMs?: number;
   /** For `write`: this is the present state, made older by so much. Queues keep their jobs, and their timers age too. */
   readonly agedMs?: number;
   /** Since the start of the recording, in their order. */

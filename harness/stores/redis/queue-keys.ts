@@ -67,7 +67,11 @@ export class QueueKeys {
     const hasBull = (end: RegExp) => ofQueues.some(([key]) => end.test(key) && this.#queueOf(key) !== undefined);
     const isDue = keys.some(([key, type]) => DUE_JOBS.test(key) || (type === "list" && isJobList(key)));
     if (isDue || hasBull(/:(wait|active|prioritized)$/)) return "due";
-    return hasBull(/:delayed$/) || keys.some(([key]) => DELAYED_JOBS.test(key)) ? "delayed" : "none";
+    return keys.some(([key]) => this.holdsDelayedJobs(key)) ? "delayed" : "none";
+  }
+
+  holdsDelayedJobs(key: string): boolean {
+    return DELAYED_JOBS.test(key) || (key.endsWith(":delayed") && this.#queueOf(key) !== undefined);
   }
 
   #queueOf(key: string): string | undefined {

@@ -5,8 +5,18 @@ import type { Command, SavedKey } from "./saved-key.ts";
 const UNITS_PER_MS = [0.001, 1, 4096];
 /** A score that is further from now is no lease and no retry. */
 const NEAR_MS = 25 * 3_600_000;
+/** No job waits longer. */
+const FAR_MS = 400 * 24 * 3_600_000;
 /** For each group of a stream. A script blocks the server. */
 const PENDING_MAX = 10_000;
+
+/** When the first job of a sorted set is due. 0: its scores are no times that are known. */
+export function firstDueMs({ content: { type, items } }: SavedKey): number {
+  const scores = type === "zset" ? items.filter((_, at) => at % 2 === 1).map(Number) : [0];
+  const msOf = (score: number) =>
+    UNITS_PER_MS.map((unit) => score / unit).find((ms) => Math.abs(ms - Date.now()) < FAR_MS);
+  return scores.reduce((first, score) => Math.min(first, msOf(score) ?? 0), Infinity);
+}
 
 /** The commands that make the times in a sorted set older. */
 export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms: number): readonly Command[] {

@@ -74,6 +74,7 @@ test("the locks and retries of job queues age", async () => {
   const due = `zcount bull:pay:delayed 0 ${(at - 65) * 4_096_000}; zcount rq:scheduled:a ${at - 65} ${at - 65}`;
   expect(await run(`exists bull:pay:1:lock; ${due}`)).toEqual([":0", ":1", ":1"]);
   expect((await store.read()).jobs).toBe("delayed");
+  expect((await store.read()).nextJobAtMs).toBeCloseTo((at - 65) * 1000, -1);
   await run("rpush bull:pay:active 1");
   expect((await store.read()).jobs).toBe("due");
 });

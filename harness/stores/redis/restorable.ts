@@ -4,7 +4,7 @@ import { editedRows, NO_TABLES, tablesOf } from "../restoring.ts";
 import { RedisConnection } from "./connection.ts";
 import { KeyPatterns } from "./key-patterns.ts";
 import { QueueKeys } from "./queue-keys.ts";
-import { AGE_PENDING, ageingOf } from "./queue-times.ts";
+import { AGE_PENDING, ageingOf, firstDueMs } from "./queue-times.ts";
 import { VARIABLE } from "./redis.ts";
 import {
   type Command,
@@ -89,11 +89,13 @@ class RestorableKeys implements RestorableStore {
     }
     const hidden: Saved = { keys: this.#keys, exact: this.#joined.exact, atMs: Date.now() };
     const jobs = this.#queues.jobStateOf(keys.map(([, { name, content }]) => [shown(name), content.type]));
+    const delayed = keys.flatMap(([, key]) => (this.#queues.holdsDelayedJobs(shown(key.name)) ? firstDueMs(key) : []));
     return {
       tables: this.#joined.tables,
       counters: new Map(),
       hidden,
       ...(jobs && { jobs }),
+      ...(delayed.length > 0 && { nextJobAtMs: Math.min(...delayed) }),
     };
   }
 

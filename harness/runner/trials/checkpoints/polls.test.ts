@@ -24,3 +24,13 @@ test("a poll is due after a write to its table, and one late poll does not chang
   polls.wrote(["jobs"]);
   expect([polls.isAnyDue(499), polls.isAnyDue(500)]).toEqual([false, true]);
 });
+
+test("a poll that does not come back after a restart is no longer awaited", () => {
+  const isDueAfter = (restartAgoMs: number): boolean => {
+    const polls = heard(0, 500, 1_000);
+    polls.noteStart(performance.now() - restartAgoMs);
+    polls.wrote(["jobs"]);
+    return polls.isAnyDue(500);
+  };
+  expect([isDueAfter(1_000), isDueAfter(10_000)]).toEqual([true, false]);
+});

@@ -8,6 +8,8 @@ import type { Statement } from "../../../store-proxy/statement.ts";
 const PERIOD_MS_MIN = 15;
 /** A poll that is this much later than usual has stopped. */
 const LATE = { times: 2, ms: 300 };
+/** A poll that has not come for this long after a restart has named the process which has ended. */
+const GONE = { times: 5, ms: 3_000 };
 const GAPS_KEPT = 12;
 /** Stands for a write whose tables are not known. */
 export const ANY_TABLE = "*";
@@ -38,6 +40,7 @@ export class Polls {
   /** By statement: the tables of those that came without a request and found nothing, as an idle sweep does. */
   readonly #fruitless = new Map<string, readonly string[]>();
   #epoch = 0;
+  #startedAt = -Infinity;
 
   get size(): number {
     return this.#polls.size;
@@ -71,6 +74,11 @@ export class Polls {
 
   wrote(tables: readonly string[]): void {
     for (const table of tables) this.#writtenAt.set(table, performance.now());
+  }
+
+  /** A process has started again, so each poll may come back. */
+  noteStart(at = performance.now()): void {
+    this.#startedAt = at;
   }
 
   forgetWrites(): void {
@@ -123,7 +131,9 @@ export class Polls {
     return [...this.#polls.values()].some((poll) => {
       const writtenAt = this.#lastWriteFor(poll);
       const isExpected = performance.now() < writtenAt + LATE.times * poll.periodMs + LATE.ms;
-      return poll.periodMs <= periodMsMax && poll.sentAt < writtenAt && isExpected;
+      const isGone =
+        poll.sentAt < this.#startedAt && writtenAt - this.#startedAt > GONE.times * poll.periodMs + GONE.ms;
+      return poll.periodMs <= periodMsMax && poll.sentAt < writtenAt && isExpected && !isGone;
     });
   }
 

@@ -187,7 +187,7 @@ export class RestorableTarget implements AsyncDisposable {
     await this.gate.paused(QUIET_MS, write).catch(() => undefined);
     this.polls.wrote([ANY_TABLE]);
     this.polls.disturb();
-    if (wakesQueues && this.gate.hasQueue && (await this.jobs.areOpen())) await this.#wakeQueues();
+    if (wakesQueues && this.gate.hasQueue && (await this.jobs.areNear())) await this.#wakeQueues();
   }
 
   /** Call it when a killed process is about to start again. */
@@ -198,6 +198,7 @@ export class RestorableTarget implements AsyncDisposable {
 
   /** Call it when that process is ready. */
   async afterStart(): Promise<void> {
+    this.polls.noteStart();
     await this.rights.setStarting(false);
     await this.settle(QUIET_MS);
     if (this.#beforeStart) this.startWrites.note(this.#beforeStart, await this.checkpoint());
@@ -287,6 +288,7 @@ export class RestorableTarget implements AsyncDisposable {
   async #starting(work: () => Promise<void>): Promise<void> {
     await this.rights.setStarting(true);
     await this.gate.asking(work);
+    this.polls.noteStart();
     await this.rights.setStarting(false);
   }
 
