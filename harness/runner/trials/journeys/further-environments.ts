@@ -92,7 +92,8 @@ export class FurtherEnvironments {
     this.#records.set(journey, records);
     const runner = new PhaseRunner(first, routes, this.#isQuick);
     for (const round of ROUNDS.keys()) {
-      await until(() => first.agenda.round >= round || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
+      // It may be one round ahead, so that it does not wait for the bursts and cures of the first environment.
+      await until(() => first.agenda.round >= round - 1 || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
       tools.stage.signal.throwIfAborted();
       await runner.run(phasesUpTo(round).filter((one) => !one.needsFirstEnvironment));
     }

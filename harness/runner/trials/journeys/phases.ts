@@ -83,8 +83,10 @@ export function gapInWords(done: ReadonlySet<string>): string | undefined {
   const had = ROUNDS.flatMap(({ title, phases }) =>
     phases.every(isDone) ? `all ${title}` : phases.filter(isDone).map((one) => one.title),
   );
-  const lacks = ROUNDS.flatMap(({ title, phases }) =>
-    phases.every(isDone) ? [] : phases.some(isDone) ? `the other ${title}` : title,
-  );
+  const lacks = ROUNDS.flatMap(({ title, phases }) => {
+    const left = phases.filter((one) => !isDone(one));
+    if (left.length <= 1) return left.map((one) => one.title);
+    return left.length < phases.length ? `the other ${title}` : title;
+  });
   return `no failure in ${had.join(", ")}. Not tested: ${lacks.join(", ")}`;
 }
