@@ -75,6 +75,10 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "an installer with a slow restart",
     ["a short link cost no route", "that noise hides no race"],
   ],
+  "harness/runner/trials/journeys/mocks.integration": [
+    ["gets lines with which it passes", "own mock passes", "leaves only that route undecided"],
+  ],
+  "harness/init/start/given-command.integration": [["starts without the migration", "starts with the options alone"]],
   "harness/runner/trials/journeys/own-causes.integration": [
     "each route of the club fails",
     "waits for a sweep is a",
