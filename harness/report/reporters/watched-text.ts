@@ -16,6 +16,8 @@ export function watchedText(report: Report): string {
     return `watched ${fewNames(candidates, TABLES_NAMED_MAX)}, which may be the effect`;
   if (isResponsesOnly(report) && report.ending === "interrupted")
     return "read no effects: a run reads the tables that it watches at its end, and this one was interrupted";
+  if (isResponsesOnly(report) && hasRunOutOfTime(report))
+    return "read no effects, because the time of --budget was over";
   return isResponsesOnly(report)
     ? "watched no effects: this run judged responses only, so it can miss a duplicate effect"
     : `watched ${placesIn(report).join("; ")}`;
@@ -23,6 +25,11 @@ export function watchedText(report: Report): string {
 
 export function isResponsesOnly(report: Report): boolean {
   return placesIn(report).length === 0 && candidatesIn(report).length === 0;
+}
+
+/** The budget has ended the run before any scenario was done. */
+export function hasRunOutOfTime({ scenarios }: Report): boolean {
+  return scenarios.length > 0 && scenarios.every(({ skipKind }) => skipKind === "no-time");
 }
 
 /** The writes that an open question names. A run that passes in spite of it has not judged them. */

@@ -12,7 +12,7 @@ import { partsLines } from "../parts-text.ts";
 import { questionLines, questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { summaryRows } from "../summary-rows.ts";
-import { isResponsesOnly } from "../watched-text.ts";
+import { hasRunOutOfTime, isResponsesOnly } from "../watched-text.ts";
 import { type Ending, lastLine, timeText } from "./last-line.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 
@@ -103,7 +103,8 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
       : violated > 0
         ? `; ${broken.length - violated} known to be violated`
         : `; no new failure, ${report.causes?.length ?? broken.length} known`;
-  const scope = isResponsesOnly(report) && report.ending !== "interrupted" ? "; judged responses only" : "";
+  const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
+  const scope = isResponsesOnly(report) && !isCutShort ? "; judged responses only" : "";
   const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
   const byLimit: readonly string[] =
     result === (report.known?.result ?? report.verdict)

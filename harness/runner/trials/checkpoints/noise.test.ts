@@ -35,3 +35,18 @@ test("a failure that turns out to be noise no longer saves trials", () => {
   fails = false;
   expect([findings.dropExplained(), findings.hasFailed("A", ["repeat"])]).toEqual([true, false]);
 });
+
+test("an expiring key that only one play writes is left out, unless the plays also differ in their work", () => {
+  const key: StateChange = { place: "redis:prices", kind: "insert", cells: {}, expires: true };
+  const order: StateChange = { place: "orders", kind: "insert", cells: {} };
+  const leftOut = (found: readonly StateChange[], due: readonly StateChange[]) => {
+    const noise = new Noise([]);
+    noise.leaveOutExpiring("POST /orders", differencesBetween(found, due, {}), due);
+    return [...noise.expiringIn("POST /orders"), ...Object.keys(noise.ofRoute("POST /other"))];
+  };
+  expect([leftOut([order], [order, key]), leftOut([], [order, key]), leftOut([], [key])]).toEqual([
+    ["redis:prices"],
+    [],
+    [],
+  ]);
+});

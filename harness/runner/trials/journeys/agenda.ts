@@ -8,8 +8,8 @@ export class Agenda {
   /** A phase may build on the ones before it, so only one environment works on a route at a time. */
   readonly busy = new Set<string>();
 
-  /** The round that the first environment has reached, from 0. */
-  round = 0;
+  /** The tier that the first environment has reached, from 0. */
+  tier = 0;
   /** The routes that neither a restart nor a new recording has cured. */
   readonly incurable = new Set<string>();
 
@@ -17,7 +17,7 @@ export class Agenda {
   readonly slow = new Set<string>();
 
   isDue(route: string): boolean {
-    return this.round > 0 || !this.slow.has(route);
+    return this.tier > 0 || !this.slow.has(route);
   }
 
   get doneCount(): number {

@@ -12,7 +12,7 @@ import { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { TrialTools } from "../related/trial.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
-import { phasesUpTo, ROUNDS } from "./phases.ts";
+import { phasesUpTo, TIERS } from "./phases.ts";
 import { recordOf } from "./route-record.ts";
 
 /** With the first one. Each needs the memory of a whole service. */
@@ -91,11 +91,11 @@ export class FurtherEnvironments {
       );
     this.#records.set(journey, records);
     const runner = new PhaseRunner(first, routes, this.#isQuick);
-    for (const round of ROUNDS.keys()) {
-      // It may be one round ahead, so that it does not wait for the bursts and cures of the first environment.
-      await until(() => first.agenda.round >= round - 1 || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
+    for (const tier of TIERS.keys()) {
+      // It may be one tier ahead, so that it does not wait for the bursts and cures of the first environment.
+      await until(() => first.agenda.tier >= tier - 1 || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
       tools.stage.signal.throwIfAborted();
-      await runner.run(phasesUpTo(round).filter((one) => !one.needsFirstEnvironment));
+      await runner.run(phasesUpTo(tier).filter((one) => !one.needsFirstEnvironment));
     }
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { gapInWords, phasesUpTo, ROUNDS } from "./phases.ts";
+import { gapInWords, phasesUpTo, TIERS } from "./phases.ts";
 
-const titlesUpTo = (round: number) => phasesUpTo(round).map(({ title }) => title);
+const titlesUpTo = (tier: number) => phasesUpTo(tier).map(({ title }) => title);
 
 test("a route that the run did not finish says what no failure in, and what it lacks", () => {
   expect(gapInWords(new Set())).toBe("the run ended before its first trial");
@@ -11,5 +11,5 @@ test("a route that the run did not finish says what no failure in, and what it l
   expect(gapInWords(new Set(["repeats", "bursts"]))).toBe(
     "no failure in repeats, bursts. Not tested: the other repeats and duplicates, races between requests, errors, kills",
   );
-  expect(gapInWords(new Set(titlesUpTo(ROUNDS.length - 1)))).toBeUndefined();
+  expect(gapInWords(new Set(titlesUpTo(TIERS.length - 1)))).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 /**
- * The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. They form rounds, and
- * a route that does not play clean is cured before the next round begins.
+ * The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. They form tiers, and
+ * a route that does not play clean is cured before the next tier begins.
  */
 import {
   tryBursts,
@@ -28,7 +28,7 @@ export interface ListedPhase {
   readonly restarts?: true;
 }
 
-interface Round {
+interface Tier {
   readonly title: string;
   readonly phases: readonly ListedPhase[];
 }
@@ -61,16 +61,16 @@ const ERRORS: readonly ListedPhase[] = [
 
 const KILLS: ListedPhase = { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true };
 
-export const ROUNDS: readonly Round[] = [
+export const TIERS: readonly Tier[] = [
   { title: "repeats and duplicates", phases: DUPLICATES },
   { title: "races between requests", phases: RACES },
   { title: "errors", phases: ERRORS },
   { title: "kills", phases: [KILLS] },
 ];
 
-/** With the earlier rounds, because a route may need them again. `round`: from 0. */
-export function phasesUpTo(round: number): readonly ListedPhase[] {
-  return ROUNDS.slice(0, round + 1).flatMap(({ phases }) => phases);
+/** With the earlier tiers, because a route may need them again. `tier`: from 0. */
+export function phasesUpTo(tier: number): readonly ListedPhase[] {
+  return TIERS.slice(0, tier + 1).flatMap(({ phases }) => phases);
 }
 
 export const NOT_BEGUN = "the run ended before its first trial";
@@ -78,12 +78,12 @@ export const NOT_BEGUN = "the run ended before its first trial";
 /** What a route has had, and what it lacks. Undefined: it has had all. */
 export function gapInWords(done: ReadonlySet<string>): string | undefined {
   const isDone = ({ title }: ListedPhase): boolean => done.has(title);
-  if (ROUNDS.every(({ phases }) => phases.every(isDone))) return undefined;
+  if (TIERS.every(({ phases }) => phases.every(isDone))) return undefined;
   if (done.size === 0) return NOT_BEGUN;
-  const had = ROUNDS.flatMap(({ title, phases }) =>
+  const had = TIERS.flatMap(({ title, phases }) =>
     phases.every(isDone) ? `all ${title}` : phases.filter(isDone).map((one) => one.title),
   );
-  const lacks = ROUNDS.flatMap(({ title, phases }) => {
+  const lacks = TIERS.flatMap(({ title, phases }) => {
     const left = phases.filter((one) => !isDone(one));
     if (left.length <= 1) return left.map((one) => one.title);
     return left.length < phases.length ? `the other ${title}` : title;

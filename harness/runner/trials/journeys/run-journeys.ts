@@ -14,9 +14,9 @@ import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { TestFailure } from "./record-test.ts";
 import { cureByRestarts } from "./restart-cure.ts";
-import { Rounds } from "./rounds.ts";
 import { joinedRecords, recordOf } from "./route-record.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
+import { Tiers } from "./tiers.ts";
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
   const { only, chosen } = step;
@@ -64,7 +64,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
         // The snapshot tells the number of routes before the recording does.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
         await journey.begin(isWanted, (routes) => further.growFor(routes));
-        await new Rounds(journey, isQuick).playAll();
+        await new Tiers(journey, isQuick).playAll();
       }
       isDone = !chosen?.isSurvey;
     } finally {

@@ -1,15 +1,15 @@
-/** Leads the routes of a journey through the rounds. A route that does not play clean is cured within its round. */
+/** Leads the routes of a journey through the tiers. A route that does not play clean is cured within its tier. */
 import type { JourneyRoute } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
-import { phasesUpTo, ROUNDS } from "./phases.ts";
+import { phasesUpTo, TIERS } from "./phases.ts";
 import { TestFailure } from "./record-test.ts";
 import { curedByRestarts } from "./restart-cure.ts";
 
-/** Limit for the new recordings of one round. Each further one must have helped a route. */
+/** Limit for the new recordings of one tier. Each further one must have helped a route. */
 const RECORDINGS_MAX = 5;
 
-export class Rounds {
+export class Tiers {
   readonly #journey: JourneyRun;
   readonly #isQuick: boolean;
   /** The routes of the last new recording. */
@@ -22,15 +22,15 @@ export class Rounds {
 
   async playAll(): Promise<void> {
     const { agenda, routes } = this.#journey;
-    for (const round of ROUNDS.keys()) {
-      agenda.round = round;
+    for (const tier of TIERS.keys()) {
+      agenda.tier = tier;
       const renewed = this.#renewed.filter((one) => routes.get(one.run.name) === one);
       // What has expired once will expire again, so those routes do not wait. But a kill may end the sessions of all.
-      if (round < ROUNDS.length - 1) for (const route of renewed) await this.#play([route]);
+      if (tier < TIERS.length - 1) for (const route of renewed) await this.#play([route]);
       const all = [...new Set([...renewed, ...routes.values()])];
       await this.#play(all.filter(({ run }) => !run.plays.restoring.restarts));
       await this.#play(all.filter(({ run }) => run.plays.restoring.restarts));
-      if (round === 0) await this.#restartFor(all);
+      if (tier === 0) await this.#restartFor(all);
       await this.#renew();
     }
   }
@@ -40,7 +40,7 @@ export class Rounds {
     journey.compareRepeats();
     for (const { run } of routes)
       if (run.plays.restoring.restarts && run.plays.hasSlowRestarts) journey.agenda.slow.add(run.name);
-    return new PhaseRunner(journey, routes, this.#isQuick).run(phasesUpTo(journey.agenda.round));
+    return new PhaseRunner(journey, routes, this.#isQuick).run(phasesUpTo(journey.agenda.tier));
   }
 
   /** Each route has its trials while the memory of the service suits it. Those that restart anyway come last. */
@@ -73,10 +73,10 @@ export class Rounds {
     for (const name of this.#open) agenda.incurable.add(name);
   }
 
-  /** The routes that lack trials of this round. */
+  /** The routes that lack trials of this tier. */
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
-    const lacksTrials = (name: string) => phasesUpTo(agenda.round).some(({ title }) => !agenda.doneOn(name).has(title));
+    const lacksTrials = (name: string) => phasesUpTo(agenda.tier).some(({ title }) => !agenda.doneOn(name).has(title));
     return [...routes].flatMap(([name, { run }]) =>
       run.facts.answer !== "untested" && agenda.isDue(name) && lacksTrials(name) && !agenda.incurable.has(name)
         ? name
