@@ -39,6 +39,10 @@ export async function pack(reaper: Reaper, archive: string, folder: string, log:
   await removeLeastUsed(dirname(archive), ".tgz", ARCHIVES_MAX);
 }
 
+export async function hasArchives(folder: string): Promise<boolean> {
+  return (await readdir(folder).catch(() => [])).some((name) => name.endsWith(".tgz"));
+}
+
 /** Undefined: it is missing or damaged. */
 export async function readNote(file: string): Promise<unknown> {
   return readFile(file, "utf8")

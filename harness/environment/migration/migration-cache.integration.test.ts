@@ -88,6 +88,20 @@ test("a slow migration is reused until something changes that it has used", asyn
   expect([await start(), await start()]).toEqual(["uno+FAR strict!", "uno+FAR strict"]);
 });
 
+test("a package or an editable library that changes but keeps its size is migrated again", async () => {
+  await mkdir(join(folder, "node_modules/schema"), { recursive: true });
+  await write("node_modules/schema/key.sql", "one");
+  await write("library.pth", join(outside, "extra"));
+  const reads = 'readFileSync("node_modules/schema/key.sql") + readFileSync(readFileSync("library.pth") + "/seed")';
+  await write("migrate.mjs", MIGRATE.replace('texts.join("+")', reads));
+  const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs" });
+  expect([await start(), await start()]).toEqual(["onefar!", "onefar"]);
+  await write("node_modules/schema/key.sql", "uno");
+  expect(await start()).toBe("unofar!");
+  await writeFile(join(outside, "extra/seed"), "FAR");
+  expect(await start()).toBe("unoFAR!");
+});
+
 test("with `cache: false`, each run migrates", async () => {
   const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs", cache: false });
   expect([await start(), await start()]).toEqual(["one!", "one!"]);

@@ -1,4 +1,5 @@
 /** Keeps the result of a migration for later runs, until its inputs change. */
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
@@ -7,7 +8,7 @@ import type { Reaper } from "../process/reaper.ts";
 import { isWithin } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
-import { cachedFileOf, isUnpacked, pack, readNote, writeNote } from "./archives.ts";
+import { cachedFileOf, hasArchives, isUnpacked, pack, readNote, writeNote } from "./archives.ts";
 import { type CopyEntries, entriesIn } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
 import { pathsNamedBy, programsIn, stampOfTree, treeAround } from "./outside-code.ts";
@@ -55,9 +56,11 @@ export class MigrationCache {
   async find(): Promise<string | null> {
     if (!this.#isWanted) return null;
     const archive = await this.#archiveBefore();
-    if (archive === undefined) return null;
-    const folder = await makeStateFolder(this.#reaper);
-    if (!(await isUnpacked(this.#reaper, archive, folder, logOf(this.#options)))) return null;
+    const folder = archive && (await makeStateFolder(this.#reaper));
+    if (!archive || !folder || !(await isUnpacked(this.#reaper, archive, folder, logOf(this.#options)))) {
+      await this.#sayWhyAgain();
+      return null;
+    }
     this.#options.onStep(`restoring the result of the migration from ${archive}`);
     if (this.#inputs === undefined)
       sayOnce(
@@ -79,6 +82,16 @@ export class MigrationCache {
       signal.throwIfAborted();
       warn(`the result of the migration is not cached: ${messageOf(error)}`);
     }
+  }
+
+  async #sayWhyAgain(): Promise<void> {
+    const copy = this.#options.sandbox?.copy;
+    if (this.#inputs || !copy) return;
+    const note = this.#noteOfInputs(copy);
+    const reason = existsSync(note)
+      ? "a file or a package that it uses has changed"
+      : "a key of `start`, a variable of your shell, or the date has changed";
+    if (await hasArchives(dirname(note))) sayOnce(`the migration runs again, because ${reason}`);
   }
 
   get #isWanted(): boolean {
@@ -108,7 +121,7 @@ export class MigrationCache {
   async #archiveAfter(use: CopyUse, copy: ProjectCopy): Promise<string> {
     const used = usedInputsOf(use, copy, pathsNamedBy(this.#command, this.#options.start));
     const archive = await this.#archiveOfUsed(used, copy);
-    const changed = changedSince(used, copy.beganMs);
+    const changed = changedSince([...used.files, ...used.trees, ...this.#outsideCode(copy)], copy.beganMs);
     if (changed !== undefined) throw new Error(`its input ${changed} changed while it ran`);
     await writeNote(this.#reaper, this.#noteOfInputs(copy), used);
     return archive;
@@ -120,14 +133,18 @@ export class MigrationCache {
   }
 
   async #archiveOfUsed(used: UsedInputs, copy: ProjectCopy): Promise<string> {
-    const { file, start } = this.#options;
-    const outside = pathsNamedBy(this.#command, start).filter((path) => !isWithin(path, copy.copied));
-    const code = [...new Set([...outside.map(treeAround), ...programsIn(this.#command)])].map(stampOfTree);
+    const { file } = this.#options;
+    const code = this.#outsideCode(copy).map(stampOfTree);
     return cachedFileOf(file.name, [
       this.#noteOfInputs(copy),
       code,
       await digestOfUsed(used, this.#before ?? new Map()),
     ]);
+  }
+
+  #outsideCode({ copied }: ProjectCopy): readonly string[] {
+    const named = pathsNamedBy(this.#command, this.#options.start).filter((path) => !isWithin(path, copied));
+    return [...new Set([...named.map(treeAround), ...programsIn(this.#command)])];
   }
 
   /** A migration may read any variable, and may make rows or partitions for today. */

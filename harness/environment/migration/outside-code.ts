@@ -1,6 +1,6 @@
 /** Code that a migration may run, and that the copy of the project does not hold. Its sizes and times stand for it. */
-import { createHash, type Hash } from "node:crypto";
-import { existsSync, lstatSync, readdirSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { templatesOf } from "../../model/target/target-start.ts";
@@ -13,8 +13,8 @@ const ABSOLUTE_PATH = /(?<![\w}./-])~?(?:\/[\w.@+-]+)+/g;
 const SEARCH_PATHS = ["PYTHONPATH", "NODE_PATH", "CLASSPATH"];
 const SYSTEM_FOLDERS = ["/usr", "/bin", "/sbin", "/lib", "/etc"];
 const VIRTUAL_FOLDERS = ["/dev", "/proc", "/sys"];
-/** An installation gives a package new times, whatever its version is. */
-const PACKAGE = /\/(node_modules|site-packages|vendor)(\/|$)/;
+/** They lead to code elsewhere, as after `pip install -e`. */
+const NAMING_FILE = /\/(__editable__[^/]*\.py|[^/]+\.(pth|egg-link|sh)|\.env[\w.]*)$/;
 const BYPRODUCT =
   /\/(\.git|\.github|\.idemproof|__pycache__|reports\/latest)(\/|$)|\/(reports|\.gitignore|target[\w.-]*\.ya?ml|[^/]+\.(routes\.yaml|log|md))$/;
 
@@ -31,10 +31,20 @@ export function pathsNamedBy(command: string, start: TargetStart): readonly stri
     ...Object.values(templatesOf(start)),
     ...SEARCH_PATHS.map((name) => process.env[name]),
   ];
-  return (texts.join("\n").match(ABSOLUTE_PATH) ?? [])
+  return pathsIn(texts.join("\n"));
+}
+
+/** The existing paths in those of these files that may lead to code. */
+export function pathsNamedIn(files: readonly string[]): readonly string[] {
+  const naming = files.filter((path) => NAMING_FILE.test(path));
+  return naming.flatMap((path) => pathsIn(orElse(() => readFileSync(path, "utf8"), "")));
+}
+
+function pathsIn(text: string): readonly string[] {
+  return (text.match(ABSOLUTE_PATH) ?? [])
     .filter((path) => !isWithin(path, VIRTUAL_FOLDERS) && existsSync(pathFrom("/", path)))
     .map((path) => join(pathFrom("/", dirname(path)), basename(path)))
-    .filter((path) => !isCommonFolder(path));
+    .filter((path) => !isCommonFolder(path) && !(isWithin(path, SYSTEM_FOLDERS) && statSync(path).isDirectory()));
 }
 
 /** What a named path may load: its repository, or its installation. */
@@ -57,17 +67,18 @@ export function programsIn(command: string): readonly string[] {
 /** Throws if the tree is too large. */
 export function stampOfTree(root: string): string {
   const hash = createHash("sha256");
-  add(hash, root, { root, left: TREE_ENTRIES_MAX });
+  for (const { path, size, ctimeMs } of filesIn(root)) hash.update(`${path} ${size} ${ctimeMs}\n`);
   return hash.digest("hex");
 }
 
-function add(hash: Hash, path: string, walk: { readonly root: string; left: number }): void {
-  const facts = orElse(() => lstatSync(path), null);
-  walk.left -= 1;
-  if (walk.left < 0) throw new Error(`it may use ${walk.root}, which has too many files to compare`);
-  if (facts === null) return;
-  if (!facts.isDirectory()) hash.update(`${path} ${facts.size} ${PACKAGE.test(path) ? "" : facts.mtimeMs}\n`);
-  else
-    for (const name of orElse(() => readdirSync(path), []).sort())
-      if (!isByproduct(join(path, name))) add(hash, join(path, name), walk);
+export function* filesIn(root: string) {
+  const paths = [root];
+  for (const path of paths) {
+    if (paths.length > TREE_ENTRIES_MAX) throw new Error(`it may use ${root}, which has too many files to compare`);
+    const facts = orElse(() => lstatSync(path), null);
+    if (facts?.isDirectory()) {
+      const names = orElse(() => readdirSync(path), []).sort();
+      for (const name of names) if (!isByproduct(join(path, name))) paths.push(join(path, name));
+    } else if (facts) yield { path, size: facts.size, ctimeMs: facts.ctimeMs };
+  }
 }

@@ -3,14 +3,12 @@
  * read, which folders it listed, and which links it followed.
  */
 import { createHash } from "node:crypto";
-import { lstatSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { orElse } from "../../core/or-else.ts";
 import { isWithin, withoutLinks } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import type { CopyEntries } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
-import { isByproduct, stampOfTree } from "./outside-code.ts";
+import { filesIn, isByproduct, pathsNamedIn, stampOfTree, treeAround } from "./outside-code.ts";
 import type { CopyUse } from "./saved-state.ts";
 
 /** All paths are those of the originals. */
@@ -25,6 +23,8 @@ export interface UsedInputs {
 
 /** They stand for the packages that other packages load. */
 const LOCK_FILE = /\/(\.?package-lock\.json|pnpm-lock\.yaml|[\w-]+\.lock|requirements[\w-]*\.txt|go\.sum|pom\.xml)$/;
+/** Python lists a folder to import from it, and always reads what it imports. */
+const NEVER_BUILT = /\.py$/;
 
 /** `named`: the paths that the commands name. */
 export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, named: readonly string[]): UsedInputs {
@@ -32,21 +32,26 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
   const isUsed = (path: string): boolean => after.get(path)?.isUsed ?? true;
   const isInProject = (path: string): boolean => isWithin(path, copy.copied);
   // The file system keeps no access times, or the commands bypass the copy.
-  const isBlind = !ofKind("file").some(isUsed) || named.some(isInProject);
+  const read = ofKind("file").filter(isUsed);
+  const ofScripts = pathsNamedIn(read.filter((path) => path.endsWith(".sh")));
+  const isBlind = read.length === 0 || [...named, ...ofScripts].some(isInProject);
   const listed = new Set(ofKind("folder").filter((path) => isBlind || isUsed(path)));
   // A build tool lists a folder, and reads only the files whose times have changed.
   const mayBeUsed = (path: string): boolean =>
-    (listed.has(dirname(path)) || LOCK_FILE.test(path)) && !isByproduct(path);
+    ((listed.has(dirname(path)) && (isBlind || !NEVER_BUILT.test(path))) || LOCK_FILE.test(path)) && !isByproduct(path);
   const files = ofKind("file").filter((path) => (isUsed(path) && !path.includes("/.git/")) || mayBeUsed(path));
   const ends = ofKind("link").flatMap((path) =>
     (isBlind && isInProject(path)) || isUsed(path) ? withoutLinks(copy.base + path) : [],
   );
+  const outside = pathsNamedIn(files).filter((path) => !isInProject(path));
   return {
     files,
     folders: [...new Set([...listed, ...files.flatMap(parentsOf)])].filter(
       (one) => isInProject(one) && !isByproduct(one),
     ),
-    trees: [...new Set(ends)].filter((end) => !isWithin(end, [copy.base]) && !isByproduct(end)),
+    trees: [...new Set([...ends, ...outside.map(treeAround)])].filter(
+      (end) => !isWithin(end, [copy.base]) && !isByproduct(end),
+    ),
   };
 }
 
@@ -59,9 +64,11 @@ export async function digestOfUsed({ files, folders, trees }: UsedInputs, entrie
 }
 
 /** The name of an input that the user has changed since the copy was made. */
-export function changedSince({ files }: UsedInputs, sinceMs: number): string | undefined {
-  const path = files.find((one) => orElse(() => lstatSync(one).ctimeMs, Infinity) > sinceMs);
-  return path && basename(path);
+export function changedSince(paths: readonly string[], sinceMs: number): string | undefined {
+  for (const root of paths) {
+    for (const { path, ctimeMs } of filesIn(root)) if (ctimeMs > sinceMs) return basename(path);
+  }
+  return undefined;
 }
 
 function parentsOf(path: string): readonly string[] {
