@@ -51,12 +51,13 @@ const RACES: readonly ListedPhase[] = [
   { title: "races with other requests", play: tryPairs },
   { title: "races after a first request", play: tryLaterRace },
   { title: "races on two objects", play: tryOtherObjects },
-  { title: "expired leases", play: tryExpiredLeases },
 ];
 
 const ERRORS: readonly ListedPhase[] = [
   { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },
   { title: "lost responses", play: ({ run }) => tryLostResponse(run), needsFirstEnvironment: true },
+  // The errors show which stored times must not age.
+  { title: "expired leases", play: tryExpiredLeases },
 ];
 
 const KILLS: ListedPhase = { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true };

@@ -19,7 +19,7 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
   const { notTested: problem, answer } = group.restored;
   const isOpen = isWhole && answer !== "untested" && !journey.agenda.incurable.has(run.name);
   const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
-  const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". It needs a restart or a new recording: ");
+  const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may cure this: ");
   const notTested = reasons || (run.findings.hasMissedJob ? MISSED_JOB : undefined);
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
