@@ -79,7 +79,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
     first.play,
     second.points.filter((point) => usual.has(idOf(point))),
   );
-  plays.replicas = plays.restoring.restarts === "first" ? 1 : plays.tools.stage.running.urls.length;
+  plays.replicas = plays.tools.stage.running.urls.length;
   // Only the first replica may know the session.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
   return { result: "equal", isWhole };

@@ -35,8 +35,8 @@ const WORKER_START_MS = 20_000;
 const SKIPPED_IDS = 1_000n;
 
 export interface RestoreOptions {
-  /** The service keeps state in its memory. `first`: only the first replica gets requests, so only that one restarts. */
-  readonly restarts?: boolean | "first";
+  /** The service keeps state in its memory. */
+  readonly restarts?: boolean;
   /** The service signs or compares its stored times, so they cannot be made as young as they were. */
   readonly keepsTimes?: boolean;
   /** All counters jump ahead, which shows the values that come from them. */
@@ -171,7 +171,7 @@ export class RestorableTarget implements AsyncDisposable {
     // A transaction that the service has left open keeps its locks until the restart. The second write tells any other error.
     const restored = options.restarts ? null : await this.gate.paused(0, write).catch(() => null);
     if (restored !== null) return restored;
-    await this.#restart(write, options.restarts === "first");
+    await this.#restart(write);
     return this.gate.paused(QUIET_MS, write);
   }
 
@@ -267,10 +267,9 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   /** A service may read its stores into memory when it starts, so they are written first. */
-  async #restart(meanwhile: () => Promise<unknown>, isOnlyFirst = false): Promise<void> {
-    const { controls, workers } = this.#stage.running;
-    const urls = this.#stage.running.urls.slice(0, isOnlyFirst ? 1 : undefined);
-    const names = isOnlyFirst ? [] : (workers?.all.map(({ name }) => name) ?? []);
+  async #restart(meanwhile: () => Promise<unknown>): Promise<void> {
+    const { urls, controls, workers } = this.#stage.running;
+    const names = workers?.all.map(({ name }) => name) ?? [];
     await this.#starting(async () => {
       await settleAll([
         ...urls.map((_, replica) => controls.kill?.(replica)),

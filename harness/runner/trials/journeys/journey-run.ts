@@ -183,11 +183,7 @@ export class JourneyRun {
     if (earlier) this.agenda.doneOn(request.name).delete("bursts");
     this.routes.set(request.name, route);
     if (problem === undefined) await learnRepeat(run);
-    if (
-      problem === undefined &&
-      plays.restoring.restarts !== "first" &&
-      plays.replicas < this.tools.stage.running.urls.length
-    )
+    if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
       run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",
       );

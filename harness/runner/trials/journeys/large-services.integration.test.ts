@@ -14,7 +14,7 @@ import { ask } from ${JSON.stringify(new URL("../../../stores/redis/faults.js", 
 const { BUG, PORT, REDIS_URL, START_MS = 0 } = process.env;
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, idleTimeoutMillis: 700 }).on("error", () => {});
 await pool.query(\`create table if not exists bookings (key text \${BUG ? "" : "primary key"}, amount int);
-  create table if not exists changes (key text, process int); create table if not exists admins (name text)\`);
+  create table if not exists changes (key text, process int); create table if not exists admins (name text primary key)\`);
 await new Promise((go) => setTimeout(go, START_MS));
 let isInstalled = (await pool.query("select from admins")).rowCount > 0;
 let warmUntil = 0;
@@ -34,7 +34,7 @@ const ROUTES = {
   "/install": async () => {
     if (isInstalled) throw 403;
     isInstalled = true;
-    await pool.query("insert into admins values ('root')");
+    if ((await pool.query("insert into admins values ('root') on conflict do nothing")).rowCount === 0) throw 403;
   },
 };
 createServer(async ({ url, headers }, response) => {
@@ -87,7 +87,7 @@ test("that noise hides no race", async () => {
 }, 240_000);
 
 test("an installer with a slow restart gets few trials, after the races of the other routes", async () => {
-  const { output, stderr, results } = await run("/install /visits", { START_MS: "3000" });
+  const { output, stderr, results } = await run("/install /visits", { START_MS: "4000" });
   expect(results, output).toEqual({ "POST /install": "pass", "POST /visits": "pass" });
   expect(output).toContain("POST /install needs a slow restart for its plays");
   expect(stderr).not.toContain("errors: POST /install");

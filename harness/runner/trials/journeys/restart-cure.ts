@@ -1,11 +1,8 @@
 /** The state of a route that never played clean may be in the memory of the service. A restart on its checkpoint shows that. */
 import { expiredTokenIn } from "../checkpoints/expired-token.ts";
 import { playWriter, type Writer } from "./find-writers.ts";
-import { isEntrance, type JourneyRoute } from "./journey-route.ts";
+import type { JourneyRoute } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
-
-/** From this time on, an installer or a sign-in that needs restarts gets only one replica. */
-const SLOW_RESTART_MS = 4_000;
 
 /** Yields each cured route right after its restart. A useless restart ends the tries for routes with a like problem. */
 export async function* curedByRestarts(journey: JourneyRun, routes: readonly JourneyRoute[]) {
@@ -31,13 +28,11 @@ export async function cureByRestarts(journey: JourneyRun, routes: readonly Journ
   for await (const _ of curedByRestarts(journey, routes));
 }
 
-async function afterRestart({ tools, target }: JourneyRun, { request, all }: JourneyRoute): Promise<Writer> {
+async function afterRestart({ tools, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
   tools.stage.trialWatch?.tell(`${request.name} does not play clean, so the service restarts`);
-  const from = performance.now();
   await target.restore(request.before, { restarts: true });
-  const restarts = performance.now() - from >= SLOW_RESTART_MS && isEntrance(request, all) ? "first" : true;
   const { writer } = await playWriter(tools, target, request, {});
   // If even a fresh process refuses it, more restarts do not help.
   if (writer.problem === undefined || writer.isRefused) return writer;
-  return (await playWriter(tools, target, request, { restarts })).writer;
+  return (await playWriter(tools, target, request, { restarts: true })).writer;
 }
