@@ -86,6 +86,7 @@ test("a slow migration is reused until something changes that it has used", asyn
   expect(await start()).toBe("uno+FAR!");
   vi.stubEnv("FLAVOUR", " strict");
   expect([await start(), await start()]).toEqual(["uno+FAR strict!", "uno+FAR strict"]);
+  expect(warnings.at(-1)).toMatch(/^the migration runs again, .* only one of the two runs has: FLAVOUR$/);
 });
 
 test("a package or an editable library that changes but keeps its size is migrated again", async () => {

@@ -1,6 +1,7 @@
 /** Keeps the result of a migration for later runs, until its inputs change. */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { escaped } from "../../core/escaped.ts";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { migrationOf } from "../../model/target/target-start.ts";
@@ -24,6 +25,7 @@ import { changedSince, digestOfUsed, type UsedInputs, usedInputsOf } from "./use
 
 /** A shorter migration is not worth the search for its inputs. */
 const SLOW_MS = 2_000;
+const NAMES_MAX = 5;
 /** They describe a terminal, a job of CI, or Idemproof, and differ between two equal runs. */
 const PASSING_VARIABLE =
   /^(_|OLDPWD|PWD|SHLVL|COLUMNS|LINES|INIT_CWD|NO_COLOR|FORCE_COLOR|WINDOWID|TMUX.*|I?TERM.*|(npm|SSH|XDG|VSCODE|GITHUB|RUNNER|ACTIONS|CI|CIRCLE|BUILDKITE|IDEMPROOF)_.*)$/;
@@ -88,9 +90,14 @@ export class MigrationCache {
     const copy = this.#options.sandbox?.copy;
     if (this.#inputs || !copy) return;
     const note = this.#noteOfInputs(copy);
+    const [last, now] = [await readNote(this.#noteOfVariables(copy)), Object.keys(lastingVariables())];
+    const before: readonly string[] = Array.isArray(last) ? last : now;
+    const names = [...now, ...before].filter((name) => now.includes(name) !== before.includes(name));
     const reason = existsSync(note)
       ? "a file or a package that it uses has changed"
-      : "a key of `start`, a variable of your shell, or the date has changed";
+      : names.length > 0
+        ? `it may read a variable that only one of the two runs has: ${escaped(names.slice(0, NAMES_MAX).join(", "))}`
+        : "a key of `start`, the value of a variable, or the date has changed";
     if (await hasArchives(dirname(note))) sayOnce(`the migration runs again, because ${reason}`);
   }
 
@@ -124,6 +131,7 @@ export class MigrationCache {
     const changed = changedSince([...used.files, ...used.trees, ...this.#outsideCode(copy)], copy.beganMs);
     if (changed !== undefined) throw new Error(`its input ${changed} changed while it ran`);
     await writeNote(this.#reaper, this.#noteOfInputs(copy), used);
+    await writeNote(this.#reaper, this.#noteOfVariables(copy), Object.keys(lastingVariables()));
     return archive;
   }
 
@@ -149,10 +157,15 @@ export class MigrationCache {
 
   /** A migration may read any variable, and may make rows or partitions for today. */
   #noteOfInputs({ directory }: ProjectCopy): string {
-    const variables = Object.entries(process.env).filter(([name]) => !PASSING_VARIABLE.test(name));
+    const variables = Object.entries(lastingVariables());
     const today = new Date().toISOString().slice(0, 10);
     const { file, start } = this.#options;
     return cachedFileOf(file.name, [...this.#settings, start.beside, directory, variables.sort(), today], "json");
+  }
+
+  /** It has only names, because a value may be a secret. */
+  #noteOfVariables({ directory }: ProjectCopy): string {
+    return cachedFileOf(this.#options.file.name, ["variables", directory], "json");
   }
 
   get #settings(): readonly unknown[] {
@@ -165,4 +178,8 @@ export class MigrationCache {
       partsOf(this.#reaper, this.#options).map(({ name, madeFrom }) => [name, madeFrom]),
     ];
   }
+}
+
+function lastingVariables(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !PASSING_VARIABLE.test(name)));
 }
