@@ -17,7 +17,8 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
   const { secrets, running, target } = journey.tools.stage;
   const group = run.record();
   const { notTested: problem, answer } = group.restored;
-  const isOpen = isWhole && answer !== "untested" && !journey.agenda.incurable.has(run.name);
+  const isIncurable = problem !== undefined && journey.agenda.incurable.has(run.name);
+  const isOpen = isWhole && answer !== "untested" && !isIncurable;
   const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
   const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may cure this: ");
   const notTested = reasons || (run.findings.hasMissedJob ? MISSED_JOB : undefined);

@@ -24,12 +24,17 @@ export class Tiers {
     const { agenda, routes } = this.#journey;
     for (const tier of TIERS.keys()) {
       agenda.tier = tier;
+      const isLast = tier === TIERS.length - 1;
       const renewed = this.#renewed.filter((one) => routes.get(one.run.name) === one);
       // What has expired once will expire again, so those routes do not wait. But a kill may end the sessions of all.
-      if (tier < TIERS.length - 1) for (const route of renewed) await this.#play([route]);
+      if (!isLast) for (const route of renewed) await this.#play([route]);
       const all = [...new Set([...renewed, ...routes.values()])];
-      await this.#play(all.filter(({ run }) => !run.plays.restoring.restarts));
-      await this.#play(all.filter(({ run }) => run.plays.restoring.restarts));
+      // A slow route that has failed has its verdict, so it waits for those that have none.
+      const decided = all.filter(({ run }) => !isLast && agenda.slow.has(run.name) && run.findings.failureCount > 0);
+      const open = all.filter((one) => !decided.includes(one));
+      await this.#play(open.filter(({ run }) => !run.plays.restoring.restarts));
+      await this.#play(open.filter(({ run }) => run.plays.restoring.restarts));
+      await this.#play(decided);
       if (tier === 0) await this.#restartFor(all);
       await this.#renew();
     }
