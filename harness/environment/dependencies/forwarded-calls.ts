@@ -154,7 +154,7 @@ export class ForwardedCalls implements Disposable {
     if (LOST_ACCESS.includes(reply.status) && this.#server.workingRoutes.has(subject.route)) return true;
     if (!subject.isWrite)
       return disturbing.length > 0 && !this.#server.certainReads.has(readDigest(subject, situation, reply));
-    // A write that is accepted shows as an effect, and one with a used key is none in any case. A refusal may hide one.
+    // Only a refusal can hide an effect. An accepted write shows as an effect, and a write with a used key has no effect.
     if (reply.status < 400 || first !== undefined) return false;
     if (disturbing.length > 0) return true;
     // Other plays may have used up what no call names, such as a balance.

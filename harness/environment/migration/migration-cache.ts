@@ -54,7 +54,7 @@ export class MigrationCache {
     return base && this.#before ? { before: this.#before, after: entriesIn(base) } : undefined;
   }
 
-  /** Resolves to the folder with the saved state. Null: there is none for these inputs. */
+  /** Resolves to the folder with the saved state. Null: no earlier run had these inputs. */
   async find(): Promise<string | null> {
     if (!this.#isWanted) return null;
     const archive = await this.#archiveBefore();

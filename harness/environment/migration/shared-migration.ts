@@ -12,7 +12,7 @@ import { MigrationCache } from "./migration-cache.ts";
 import { type MigrationOptions, ownAddressIn, restoreState, saveState } from "./saved-state.ts";
 
 export class SharedMigration {
-  /** Resolves to the folder with the saved state, or to null if there is none. */
+  /** Resolves to the folder with the saved state, or to null if the state cannot be cloned. */
   #first: Promise<string | null> | null = null;
   #turn: Promise<void> = Promise.resolve();
 

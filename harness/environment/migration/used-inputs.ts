@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { basename, dirname } from "node:path";
-import { isWithin, withoutLinks } from "../sandbox/paths.ts";
+import { isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import type { CopyEntries } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
@@ -46,7 +46,7 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
   const outside = pathsNamedIn(files).filter((path) => !isInProject(path));
   return {
     files,
-    folders: [...new Set([...listed, ...files.flatMap(parentsOf)])].filter(
+    folders: [...new Set([...listed, ...files.map(dirname).flatMap(withParents)])].filter(
       (one) => isInProject(one) && !isByproduct(one),
     ),
     trees: [...new Set([...ends, ...outside.map(treeAround)])].filter(
@@ -69,8 +69,4 @@ export function changedSince(paths: readonly string[], sinceMs: number): string 
     for (const { path, ctimeMs } of filesIn(root)) if (ctimeMs > sinceMs) return basename(path);
   }
   return undefined;
-}
-
-function parentsOf(path: string): readonly string[] {
-  return path === "/" ? [] : [dirname(path), ...parentsOf(dirname(path))];
 }

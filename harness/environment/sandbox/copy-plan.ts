@@ -8,7 +8,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from "node:pat
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import type { Extent } from "./copy-extent.ts";
-import { isCommonFolder, isWithin, TEMPORARY_FOLDERS, withoutLinks } from "./paths.ts";
+import { isCommonFolder, isWithin, TEMPORARY_FOLDERS, withoutLinks, withParents } from "./paths.ts";
 
 /** `path` is the original's. A `script` is a file whose absolute paths into the project must lead into the copy. */
 export type Entry = { readonly path: string } & (
@@ -79,10 +79,6 @@ export function linkAdvice({ entries }: CopyPlan, { directory }: Extent): string
   const [largest = ""] = [...costs].sort(([, one], [, other]) => other - one)[0] ?? [];
   const path = JSON.stringify(largest.startsWith("../") ? largest : `./${largest}`);
   return `Leave out what the service does not change, in start: sandbox: { link: [${path}] }`;
-}
-
-function withParents(path: string): readonly string[] {
-  return path === "/" ? [] : [path, ...withParents(dirname(path))];
 }
 
 /** A folder above the project may be one that this user can enter, but not list. */

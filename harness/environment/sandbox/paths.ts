@@ -39,3 +39,8 @@ export function isCommonFolder(folder: string): boolean {
 export function foldersAround(folder: string): readonly string[] {
   return [folder, ...(isCommonFolder(dirname(folder)) ? [] : foldersAround(dirname(folder)))];
 }
+
+/** The path itself, and then its parents below the root. */
+export function withParents(path: string): readonly string[] {
+  return path === "/" ? [] : [path, ...withParents(dirname(path))];
+}

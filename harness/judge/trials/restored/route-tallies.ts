@@ -1,6 +1,7 @@
 /** Gives the ledger what each trial on a checkpoint shows. */
 
 import { grouped } from "../../../core/grouped.ts";
+import { onceFor } from "../../../core/once-for.ts";
 import type { Question } from "../../../model/run/footprint.ts";
 import { routeAt } from "../../../model/run/outbound.ts";
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
@@ -14,19 +15,14 @@ import { isSurplus } from "./differences.ts";
 import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 
-const known = new WeakMap<RestoredGroup, ReadonlyMap<RestoredTrial, Assessment>>();
-
 /** Of all trials but the clean ones. */
-export function assessmentsOf(group: RestoredGroup): ReadonlyMap<RestoredTrial, Assessment> {
-  const entries = () =>
-    group.trials.flatMap((trial) => {
-      const found = trial.kind === "clean" ? undefined : assess(group, trial);
-      return found ? [[trial, found] as const] : [];
-    });
-  const all = known.get(group) ?? new Map(entries());
-  known.set(group, all);
-  return all;
-}
+export const assessmentsOf = onceFor((group: RestoredGroup): ReadonlyMap<RestoredTrial, Assessment> => {
+  const entries = group.trials.flatMap((trial) => {
+    const found = trial.kind === "clean" ? undefined : assess(group, trial);
+    return found ? [[trial, found] as const] : [];
+  });
+  return new Map(entries);
+});
 
 /** A trial that looks wrong counts only in its second play, and only if no slow poll or sweep may still repair it. */
 export function countedTrials(group: RestoredGroup): readonly (readonly [RestoredTrial, Assessment])[] {
