@@ -1,7 +1,7 @@
 /** Keys that the target has to refuse: empty, too long, or with characters that the contract does not allow. */
 
-import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
-import { UNIQUE } from "../harness/plan/keys.ts";
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import { malformedKeys, UNIQUE } from "../harness/plan/keys.ts";
 import { need } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
@@ -22,7 +22,7 @@ const scenario: Scenario = {
 
   plan(context) {
     const { endpoints, callers } = context;
-    const attempts = malformedKeys(context).map(
+    const attempts = malformedKeys(context.contract, `k-${UNIQUE}`).map(
       ({ malformed, key }): AttemptPlan => ({
         operation: malformed,
         endpoint: endpoints[0].name,
@@ -34,21 +34,5 @@ const scenario: Scenario = {
     return [{ do: "send", attempts: [...attempts, ...attempts] }];
   },
 };
-
-/**
- * An empty key is left out where a request without a key is executed: many servers cannot tell an empty header from a
- * missing one.
- */
-function malformedKeys({ contract }: PlanContext): { malformed: NonNullable<AttemptPlan["malformed"]>; key: string }[] {
-  const { maxLength, format, missing } = contract.key;
-  const unique = `k-${UNIQUE}`;
-  return [
-    ...(missing === "executes" ? [] : [{ malformed: "empty" as const, key: "" }]),
-    { malformed: "charset", key: format === "uuid" ? unique : `${unique} \u00fcber` },
-    ...(maxLength === "undocumented"
-      ? []
-      : [{ malformed: "too-long" as const, key: unique.padEnd(maxLength + unique.length, "x") }]),
-  ];
-}
 
 export default scenario;

@@ -144,7 +144,7 @@ async function outcomeOf(
     const replay = await recordedViolation(path, violation, header === undefined ? {} : { header });
     if (!isOfTarget(replay.report.target, target)) return null;
     // A journey places its holds and faults exactly. Only a burst depends on chance.
-    const isExact = replay.violation.route && replay.ofRecipe?.trial.kind !== "at-once";
+    const isExact = replay.target.file.journeys && replay.ofRecipe?.trial.kind !== "at-once";
     const times = isExact && !hasTimes ? 1 : options.times;
     const reportDir = join(".idemproof", "again");
     await using _ = await ReportDirectory.claim(reportDir);

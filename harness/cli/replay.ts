@@ -52,7 +52,7 @@ async function replayViolation(path: string, id: string, given: Given): Promise<
   const again = { ...(url && { url }), ...(body !== undefined && { body }), ...(header && { header }) };
   const replay = await recordedViolation(path, id, again);
   // A journey plays each wrong trial twice by itself, and all trials of its route follow one that holds.
-  const options = { ...given, times: given.times ?? (replay.violation.route ? 1 : TIMES) };
+  const options = { ...given, times: given.times ?? (replay.target.file.journeys ? 1 : TIMES) };
   const signal = interruption();
   await using _ = await ReportDirectory.claim(resolve(options.reportDir));
   if (!options.json) process.stdout.write(headOf(replay));
@@ -73,7 +73,9 @@ function headOf(replay: RecordedViolation): string {
   return `${lines.map(escaped).join("\n")}\n`;
 }
 
-function playedIn({ recipe, violation: { order, sequence, route }, scenario, ofRecipe }: RecordedViolation): string {
+function playedIn({ recipe, violation, scenario, ofRecipe }: RecordedViolation): string {
+  const { order, sequence, route } = violation;
+  if (violation.isOfJourney) return `${violation.scenario} on ${violation.operation}, after a new recording`;
   if (route)
     return `${ofRecipe ? "this trial on a new recording. If it never fails, Idemproof plays " : ""}all trials of ${route.name}`;
   if (ofRecipe !== undefined)

@@ -1,4 +1,6 @@
 /** The groups of related messages have invariants of their own, and only the owner's rules apply to them too. */
+
+import { isKeyCheck, RESPONSE_INVARIANTS } from "../model/run/contract-checks.ts";
 import type { RunFacts } from "../model/run/event.ts";
 import type { History } from "../model/run/history.ts";
 import type { Invariant, InvariantId } from "../model/run/invariant.ts";
@@ -20,7 +22,8 @@ export const UNTESTED_ORDER =
   "an old message after newer ones took effect once, but no two were about one object (related.<name>.inOrder)";
 
 export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invariant[]): readonly Invariant[] {
-  const own = (run?.groupKinds ?? ["same"]).flatMap((kind) => OF_GROUPS[kind]);
+  const ofGroups = (run?.groupKinds ?? ["same"]).flatMap((kind) => OF_GROUPS[kind]);
+  const own = [...ofGroups, ...(run?.checksContract ? RESPONSE_INVARIANTS : [])];
   const endpoints = Object.values(run?.endpoints ?? {});
   const isKeylessLoad = endpoints.length > 0 && endpoints.every(({ keylessContract }) => keylessContract);
   return invariants.filter(({ id }) => {
@@ -29,6 +32,13 @@ export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invar
     if (isKeylessLoad) return AT_ANY_LOAD.includes(id);
     return run?.isRelated ? own.includes(id) : !Object.values(OF_GROUPS).flat().includes(id);
   });
+}
+
+/** The trials of a journey use one key in many plays, so only the checks of its contract can be judged by keys. */
+export function invariantsOfScenario(history: History, invariants: readonly Invariant[]): readonly Invariant[] {
+  const all = invariantsOfRun(history.run, invariants);
+  if (!history.run.checksContract) return all;
+  return all.filter(({ id }) => OF_GROUPS.journey.includes(id) !== isKeyCheck(history));
 }
 
 /** Why a scenario without a violation is still no pass, or null. Messages about different objects have no order to keep. */

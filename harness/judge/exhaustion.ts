@@ -18,6 +18,8 @@ export type Exhaustion = ReadonlySet<string>;
 const RANDOM_KEY = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,32})$/;
 
 export function refusalsOfNewOperations(history: History): readonly string[] {
+  // Each play of a journey begins at a checkpoint, so it uses up nothing.
+  if (history.run.groupKinds?.includes("journey")) return [];
   return validOperations(history).flatMap(({ attempts: [first, second] }) => {
     if (first === undefined || !hasResponse(first) || refusalOf(history, first) === null) return [];
     const isAlone = second === undefined || second.invokedAt > first.completedAt;

@@ -1,13 +1,14 @@
 /** Checks every invariant on the history of one scenario, and says why that does not pass. */
 
 import { counted } from "../core/counted.ts";
+import { isKeyCheck } from "../model/run/contract-checks.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import { checkSafely, combine, type Invariant, type Result, type Verdict } from "../model/run/invariant.ts";
 import type { Route } from "../model/run/outbound.ts";
 import { isRestored } from "../model/run/related.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { isWorkFault } from "../model/run/work.ts";
-import { invariantsOfRun, untestedOrder } from "./applicable.ts";
+import { invariantsOfScenario, untestedOrder } from "./applicable.ts";
 import { hasFailedRead } from "./evidence/calls/failed-read.ts";
 import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
 import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
@@ -28,6 +29,7 @@ import { withRateLimit } from "./rate-limit.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
+import { uncheckedRoutes } from "./trials/restored/unchecked-routes.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
 import { openRepeatsIn } from "./work-questions.ts";
 
@@ -79,7 +81,7 @@ export function judgeScenario(
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
   const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
-  const checked = invariantsFor(history, invariantsOfRun(history.run, invariants)).map(
+  const checked = invariantsFor(history, invariantsOfScenario(history, invariants)).map(
     (invariant, index, all): Finding => {
       onShare(index / all.length);
       const level = history.contract.levels[invariant.id] ?? invariant.level;
@@ -195,6 +197,8 @@ function reconcileSafely(history: History, findings: readonly Finding[]): Reconc
 
 /** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
 function notExercised(history: History, findings: readonly Finding[]): Reason[] {
+  if (isKeyCheck(history))
+    return uncheckedRoutes(history, findings).map(({ route, reason }) => ({ text: `${route}: ${reason}` }));
   // After a failed read there may be no writing call. Other invariants say whether the work was done.
   const exercises = history.scenario.exercises.filter(
     (id) => id !== "one-downstream-operation" || !hasFailedRead(history),

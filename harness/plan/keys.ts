@@ -1,5 +1,6 @@
 /** Keys that a plan chooses itself, instead of the UUID that each operation gets. */
 import type { AttemptPlan, PlanContext } from "../model/run/scenario.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 /** In a key: 12 characters that are unique to the run and the scenario. `operation-names.ts` in `runner/sending/` puts them there. */
 export const UNIQUE = "${unique}";
@@ -15,4 +16,22 @@ export function bodyOf(
   operation: string,
 ): Pick<AttemptPlan, "reference"> {
   return repeatsReference ? { reference: operation } : {};
+}
+
+/**
+ * An empty key is left out where a request without a key is executed: many servers cannot tell an empty header from a
+ * missing one.
+ */
+export function malformedKeys(
+  contract: Contract,
+  unique: string,
+): { malformed: NonNullable<AttemptPlan["malformed"]>; key: string }[] {
+  const { maxLength, format, missing } = contract.key;
+  return [
+    ...(missing === "executes" ? [] : [{ malformed: "empty" as const, key: "" }]),
+    { malformed: "charset", key: format === "uuid" ? unique : `${unique} \u00fcber` },
+    ...(maxLength === "undocumented"
+      ? []
+      : [{ malformed: "too-long" as const, key: unique.padEnd(maxLength + unique.length, "x") }]),
+  ];
 }

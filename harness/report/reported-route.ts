@@ -32,6 +32,20 @@ export const reportedRoute = z.strictObject({
     .optional()
     .describe("The places that count as no effects, and why"),
   notCompared: z.array(z.string()).optional().describe("The columns on which its clean plays disagree"),
+  key: z
+    .strictObject({
+      checks: z.array(
+        z.strictObject({
+          scenario: z.string(),
+          situation: z.string().describe("The scenario in words, such as `no key`"),
+          got: z.string().optional().describe("A status, `the first response`, `waits`, or `runs`"),
+          notChecked: z.string().optional().describe("Instead of `got`: why the route could not be tested for this"),
+        }),
+      ),
+      notChecked: z.string().optional().describe("Why the route has no checks"),
+    })
+    .optional()
+    .describe("Only for a route of a journey that has a key: what it does in each situation of a contract"),
   olderSnapshot: z.string().optional().describe("Its snapshot, if that has no `logs` line"),
   obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, even if its failures are known"),
 });

@@ -1,5 +1,6 @@
 /** One violation as the report lists it, with the attempts that prove it. */
 
+import { isKeyCheck } from "../model/run/contract-checks.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
@@ -24,7 +25,9 @@ export function reportedViolation(
 ): ReportedViolation {
   const { invariant, violation: found, attempts: witnesses } = finding;
   const replaySettings = history?.run.recipe;
-  const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts[0]);
+  const isOfJourney = history !== undefined && isKeyCheck(history);
+  // A check of a journey may begin on another route.
+  const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts.at(isOfJourney ? -1 : 0));
   const order = history === undefined ? null : reportedInterleaving(history, found);
   const action = history && actionOf(history, found);
   const entry = history && action && entryOf(history, found);
@@ -45,6 +48,7 @@ export function reportedViolation(
     message: found.message,
     scenario: history?.scenario.id ?? "",
     ...(named && { operation: named.attempt.endpoint }),
+    ...(isOfJourney && { isOfJourney }),
     requirement: history?.scenario.requirement ?? "",
     expected: found.expected,
     actual: found.actual,

@@ -87,6 +87,10 @@ export const violationSchema = z.strictObject({
   scenario: z.string(),
   /** The name of the operation in the target file. Left out by older releases. */
   operation: z.string().optional(),
+  isOfJourney: z
+    .literal(true)
+    .optional()
+    .describe("A keyed route of a journey breaks its contract. `operation` is that route"),
   requirement: z.string(),
   expected: z.string(),
   actual: z.string(),

@@ -5,6 +5,7 @@ import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import { SIGNATURE_VALID_MS } from "../model/run/tolerances.ts";
 import type { Contract } from "../model/target/contract.ts";
+import { contractOfJourney } from "../model/target/journeys.ts";
 import { groupOutlinesOf, memberNamesOf } from "../model/target/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { lifetimeOf } from "../model/target/signature.ts";
@@ -85,6 +86,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(target.isRelated
       ? { isRelated: true as const, groupKinds: [...new Set(groupOutlinesOf(file).map(({ kind }) => kind))] }
       : file.deliveries && !target.deliveryContract && receiverFactsOf(file)),
+    ...(Object.values(file.journeys ?? {}).some((one) => contractOfJourney(target, one)) && { checksContract: true }),
     ...(file.untested?.length && { untested: file.untested.map((route) => redacted(route, secrets)) }),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),

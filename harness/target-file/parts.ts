@@ -16,6 +16,16 @@ export type FilePart = Pick<
   readonly setsUpAsClient?: boolean;
 };
 
+export function partsIn({ journeys, ...whole }: TargetFile, written: unknown): readonly Part[] {
+  const has = {
+    operations: Object.keys(whole.operations).some((name) => !isOnlyMember(written, name)),
+    deliveries: Object.keys(deliveriesAlone(whole)).length > 0,
+    related: groupOutlinesOf(whole).length > 0,
+    journeys: journeys !== undefined,
+  };
+  return PARTS.filter((part) => has[part]);
+}
+
 /**
  * The part that is asked for, or else the first one. `written`: the file as its author wrote it, which shows whether it
  * names a profile.
@@ -23,13 +33,7 @@ export type FilePart = Pick<
 export function partOf({ journeys, ...whole }: TargetFile, written: unknown, asked: Part | null): FilePart {
   const operations = Object.entries(whole.operations).filter(([name]) => !isOnlyMember(written, name));
   const deliveries = deliveriesAlone(whole);
-  const has = {
-    operations: operations.length > 0,
-    deliveries: Object.keys(deliveries).length > 0,
-    related: groupOutlinesOf(whole).length > 0,
-    journeys: journeys !== undefined,
-  };
-  const parts = PARTS.filter((part) => has[part]);
+  const parts = partsIn({ journeys, ...whole }, written);
   const part = parts.find((one) => one === asked) ?? parts[0];
   const later = asked === null ? parts.slice(1) : [];
   const others = {
@@ -60,7 +64,7 @@ export function partOf({ journeys, ...whole }: TargetFile, written: unknown, ask
   const hasSetup = Object.values(deliveries).some(({ setup }) => setup !== undefined);
   const first = hasSetup ? Object.fromEntries(Object.entries(callers).slice(0, 1)) : { anyone: { headers: {} } };
   const file = withDeliveries({ ...shared, name, callers: withoutOthers(first), contract: {} }, deliveries, null);
-  return { file, ...others, setsUpAsClient: hasSetup, ...(has.operations && { sharesEffects: true }) };
+  return { file, ...others, setsUpAsClient: hasSetup, ...(operations.length > 0 && { sharesEffects: true }) };
 }
 
 function withoutOthers(callers: TargetFile["callers"]): TargetFile["callers"] {

@@ -18,7 +18,7 @@ import { withEnvironment } from "./environment-values.ts";
 import { withForms } from "./forms.ts";
 import { journeyRules, withPlayers } from "./journeys.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
-import { PARTS, type Part, partOf } from "./parts.ts";
+import { PARTS, type Part, partOf, partsIn } from "./parts.ts";
 import { withSnapshots } from "./route-snapshot.ts";
 import { rowsOf } from "./rows/read-rows.ts";
 import { slotsOfPart } from "./rows/slots.ts";
@@ -36,6 +36,7 @@ import { withTemplates } from "./start-templates.ts";
 import { type FileKind, fileAt, textIn } from "./text/file-text.ts";
 import { otherKindOf } from "./text/foreign-text.ts";
 import { type PlacedProblem, YamlSource } from "./text/yaml-source.ts";
+import { unusedKeyWarnings } from "./unused-keys.ts";
 
 /** The first mistakes are the ones to correct first. */
 const MISTAKES_LISTED_MAX = 50;
@@ -108,19 +109,21 @@ function check(
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
   const saved = withSnapshots(parsed.data, directory);
   if (saved.mistakes.length > 0) return { mistakes: saved.mistakes };
-  const { file, setsUpAsClient, ...ofPart } = partOf(
-    withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(withPlayers(saved.file, directory)))),
-    value,
-    part,
-  );
+  const whole = withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(withPlayers(saved.file, directory))));
+  const { file, setsUpAsClient, ...ofPart } = partOf(whole, value, part);
   keepSecret(envFileSecrets(file, directory));
   const written = input as DescribedTarget["written"];
-  const warnings = [...unknownInBodies(value), ...lookAlikeWarnings(input)];
+  const warnings = [
+    ...unknownInBodies(value),
+    ...lookAlikeWarnings(input),
+    ...unusedKeyWarnings(value, partsIn(whole, value)),
+  ];
   return {
     file,
     written,
     directory,
     contract: contractIn(file),
+    ...(file.journeys && isMap(value) && "contract" in value && { namesContract: true }),
     ...ofPart,
     ...(setsUpAsClient && { setupContract: contractIn(parsed.data) }),
     ...(rows && {

@@ -14,6 +14,7 @@ import type { Report, ReportedViolation } from "../../report/report.ts";
 import { version } from "../package.ts";
 import { readReport, violationIn } from "../reports/report-file.ts";
 import { loadScenarios } from "../scenarios.ts";
+import { chosenScenarios } from "../target/journey-scenario.ts";
 import { withRouteChoice } from "../target/route-selection.ts";
 import { type GivenAgain, targetAgain } from "../target/target-source.ts";
 
@@ -62,6 +63,13 @@ export async function recordedViolation(given: string, named: string, again: Giv
   }
   const target = await targetAgain(recipe.source, again);
   const notes = [...versionNotes(report), ...changeNotes(recipe, target, violation)];
+  if (violation.isOfJourney) {
+    const all = await chosenScenarios(
+      { only: [scenario.id] },
+      { routes: violation.operation ? [violation.operation] : undefined },
+    );
+    return { report, recipe, violation, scenario: all.find(({ id }) => id === "journey") ?? scenario, target, notes };
+  }
   if (!target.isRelated) return { report, recipe, violation, scenario, target, notes };
   // An interleaving of a group cannot be judged without its clean trials.
   const { order: _, ...whole } = violation;

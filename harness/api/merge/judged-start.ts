@@ -5,6 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { reasonsOfShard } from "../../judge/joined.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { Report } from "../../report/report.ts";
 import type { Progress } from "../../runner/progress.ts";
@@ -48,7 +49,7 @@ export async function judgedStart(
   const { ending, damage, run } = judgement.history;
   if (
     run?.groupKinds?.includes("journey") &&
-    judgement.scenarios.some(({ history }) => history.scenario.skipped !== null)
+    judgement.scenarios.some(({ history }) => history.scenario.skipped !== null && !isKeyCheck(history))
   )
     return { ...start, isComplete: false, reasons: ["it did not finish its routes"] };
   return { ...start, isComplete: ending === "done" && damage.length === 0, reasons: reasonsOfShard(judgement) };

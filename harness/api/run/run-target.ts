@@ -17,13 +17,13 @@ import { runAll } from "../../runner/running-order.ts";
 import { knownFiles, withKnown } from "../failures/known-reports.ts";
 import { runCall, withRepeatCalls } from "../failures/repeat-calls.ts";
 import { minimisesByDefault } from "../minimise/minimise.ts";
-import { loadScenarios } from "../scenarios.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
 import { asShard, finishIdle } from "../shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "../shards/shard-plan.ts";
 import { checkHosts } from "../target/hosts.ts";
+import { chosenScenarios } from "../target/journey-scenario.ts";
 import { partsWithScenarios, scenariosOfPart } from "../target/part-scenarios.ts";
-import { partsWithRoutes, routeTexts, textsForJourneys, withRouteChoice } from "../target/route-selection.ts";
+import { partsWithRoutes, routeTexts, textsForJourneys } from "../target/route-selection.ts";
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
 import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
@@ -147,7 +147,7 @@ async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
   const texts = routeTexts(choices.route);
   const chosen = { routes: texts && textsForJourneys(parts, texts), shard: choices.shard };
-  const scenarios = (await loadScenarios(choices.only, choices.except)).map((one) => withRouteChoice(one, chosen));
+  const scenarios = await chosenScenarios(choices, chosen);
   const size = sizeOf(choices, choices.only === undefined);
   const { shard } = choices;
   const divisions =

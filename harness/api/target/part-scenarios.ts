@@ -28,7 +28,10 @@ export function partsWithScenarios<Part extends { readonly target: Target }>(
   // The report folder must not keep the report of an earlier run.
   if (first !== undefined) return [{ ...first, folder: undefined }, ...others];
   const ids = chosen.map(({ id }) => id).join(", ");
-  throw new Failure("usage", `${parts[0].target.file.name}: nothing in the target file can be tested by ${ids}`);
+  const hint = parts.some(({ target }) => target.file.journeys)
+    ? ". docs/reference/journeys.md lists the ids that select trials of a journey"
+    : "";
+  throw new Failure("usage", `${parts[0].target.file.name}: nothing in the target file can be tested by ${ids}${hint}`);
 }
 
 /** For a command that sends each message about an object of its own. */

@@ -4,6 +4,7 @@ import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import { CallCuts } from "../../environment/dependencies/call-cuts.ts";
+import { contractOfJourney } from "../../model/target/journeys.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { LoadReport } from "../../report/load/load-report.ts";
@@ -195,6 +196,8 @@ function notesOf(load: JourneyLoad): readonly string[] {
     stopped > 0 &&
       `${counted(stopped, "user")} stopped halfway. Each may hide a duplicate of its last request, or of a job`,
     plan.mix.mismatches > 0 && "a journey sends no other payload under a used key: `idemproof run` does",
+    Object.values(stage.target.file.journeys ?? {}).some((one) => contractOfJourney(stage.target, one)) &&
+      "a load of a journey does not check `contract`: `idemproof run` does",
     plan.shard.count > 1 &&
       "each shard has started a service and stores of its own, so the rate is that of all copies together",
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",

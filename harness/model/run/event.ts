@@ -68,6 +68,8 @@ export interface RunFacts {
   readonly isRelated?: true;
   /** Of those groups. Left out by older releases. */
   readonly groupKinds?: readonly GroupKind[];
+  /** Only for journeys: the target file names the contract, so their keyed routes get its checks. */
+  readonly checksContract?: true;
   /** For a receiver: no group of its file has `inOrder`. Left out by older releases. */
   readonly lacksOrder?: true;
   /** For a receiver with several deliveries that are in no group: their names. */

@@ -2,6 +2,7 @@
 
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
+import type { RouteKey } from "./key-checks.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 
@@ -57,6 +58,8 @@ export interface RestoredRoute {
   readonly varyingWith?: Readonly<Record<string, Varying>>;
   /** Left out by older histories. */
   readonly evidence?: RoleEvidence;
+  /** Only for the first request of its route that has a key. */
+  readonly key?: RouteKey;
   /** Left out if the journey has no snapshot. One of an earlier release has no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** The target file says `tables.undecided: warn`. */

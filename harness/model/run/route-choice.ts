@@ -1,4 +1,4 @@
-/** Which routes a run tests, after `--route` and `--shard`. */
+/** Which routes a run tests, after `--route` and `--shard`, and with which trials. */
 import type { Shard } from "./shard.ts";
 
 export interface RouteChoice {
@@ -7,6 +7,23 @@ export interface RouteChoice {
   readonly shard?: Shard | undefined;
   /** For `init`: only learn what a repeat does, and run no trial. */
   readonly isSurvey?: true;
+  /** Left out: all trials, and no checks of a contract. */
+  readonly scenarios?: ScenarioChoice;
+}
+
+/** `--only` and `--except`, by the ids of scenarios. */
+export interface ScenarioChoice {
+  readonly only?: readonly string[] | undefined;
+  readonly except?: readonly string[] | undefined;
+  /** Of the scenarios that a keyed route gets. */
+  readonly headings: readonly { readonly id: string; readonly title: string; readonly requirement: string }[];
+}
+
+/** `ids`: the scenarios for which a kind of trial stands. `--only` may name any of them, and `--except` the first. */
+export function isChosen(ids: readonly string[], choice: Omit<ScenarioChoice, "headings"> = {}): boolean {
+  const { only, except = [] } = choice;
+  const isNamed = only === undefined || [...ids, "journey"].some((id) => only.includes(id));
+  return isNamed && ![ids[0], "journey"].some((id) => id !== undefined && except.includes(id));
 }
 
 /** A method with a path names one route, a path names the end of a route, and any other text names a part of it. */

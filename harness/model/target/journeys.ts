@@ -1,5 +1,6 @@
 /** `journeys` in a target file: the team's own tests, which each run records. */
 import { z } from "zod";
+import type { Contract } from "./contract.ts";
 import { field, text } from "./schema-text.ts";
 import { setupRequest } from "./setup.ts";
 import { signSchema } from "./signature.ts";
@@ -55,6 +56,10 @@ export const journey = z.strictObject({
     .describe(
       "The longest pause of a process that holds a lease or a lock. Shorter leases expire in a trial, and both owners go on. 0: no such trial. Default: 600000",
     ),
+  checksContract: z
+    .boolean()
+    .optional()
+    .describe("`false`: `contract` does not apply to the routes of this journey, so only harm fails them"),
   snapshot: z
     .string()
     .min(1)
@@ -76,6 +81,14 @@ export type JourneyFile = z.output<typeof journey> & {
   /** From its snapshot: the tables and columns that count as logs. One of an earlier release has none. */
   readonly logs?: readonly string[];
 };
+
+/** Undefined: the target file names none, or not for this journey. */
+export function contractOfJourney(
+  { contract, namesContract }: { readonly contract: Contract; readonly namesContract?: true },
+  { checksContract = true }: JourneyFile,
+): Contract | undefined {
+  return checksContract && namesContract ? contract : undefined;
+}
 
 export function snapshotNameOf(name: string, { snapshot }: Pick<JourneyFile, "snapshot">): string {
   return snapshot ?? `${encodeURIComponent(name)}.routes.yaml`;

@@ -183,6 +183,8 @@ export interface Target {
   readonly file: TargetFile;
   readonly directory: string;
   readonly contract: Contract;
+  /** Only for journeys: the file has `contract`. Operations have `strict` without it, and journeys have none. */
+  readonly namesContract?: true;
   /** Only in a load that mixes deliveries with operations: the contract of those in `file.deliveries`. */
   readonly deliveryContract?: Contract;
   /** Only in a load: the operations with `once`, each with a contract that sends no key. */

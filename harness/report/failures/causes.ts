@@ -29,7 +29,14 @@ interface Failures {
 }
 
 export function failuresOf(judgement: Judgement): Failures {
-  if (judgement.history.run?.groupKinds?.includes("journey")) return routeFailuresOf(judgement);
+  if (!judgement.history.run?.groupKinds?.includes("journey")) return operationFailuresOf(judgement);
+  const invariants = judgement.invariants.filter(({ invariant }) => invariant.id !== "ends-as-clean-sequence");
+  // The harm that a trial has shown comes before a broken promise.
+  const both = [routeFailuresOf(judgement), operationFailuresOf({ ...judgement, invariants })];
+  return { violations: both.flatMap(({ violations }) => violations), causes: both.flatMap(({ causes }) => causes) };
+}
+
+function operationFailuresOf(judgement: Judgement): Failures {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const findings = findingsOf(judgement, histories);
   const causes = causesOf(findings);

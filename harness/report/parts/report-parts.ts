@@ -30,6 +30,10 @@ export function isKeylessRun(report: Report): boolean {
   return reportsIn(report).every(({ watched }) => watched?.groupKinds?.every(isKeyless));
 }
 
+export function hasContract(report: Report): boolean {
+  return !isKeylessRun(report) || reportsIn(report).some(({ watched }) => watched?.checksContract);
+}
+
 export function isJourneyRun(report: Report): boolean {
   return reportsIn(report).every(({ watched }) => watched?.groupKinds?.includes("journey"));
 }

@@ -39,6 +39,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
       ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
+      ...(run.checksContract && { checksContract: true }),
       ...(run.groupKinds && { groupKinds: [...run.groupKinds] }),
       ...leadsIn(judgement),
       ...(footprints.length > 0 && { footprints: [...footprints] }),

@@ -29,6 +29,10 @@ export const watchedSchema = z.strictObject({
     .array(z.strictObject({ name: z.string(), trials: z.number(), hasRead: z.boolean(), kind: kind.optional() }))
     .optional()
     .describe("Only for the run of `related`: its groups, each with the number of its objects"),
+  checksContract: z
+    .literal(true)
+    .optional()
+    .describe("Only for journeys: their keyed routes got the checks of `contract`"),
   groupKinds: z.array(kind).optional().describe("Only for the run of `related`: the kinds of all groups of the file"),
   leads: z
     .array(z.strictObject({ harm: z.string(), topic: z.string(), fix: z.string() }))

@@ -13,6 +13,7 @@ import { commandLines, type Line, shownFailure } from "./failures/shown-failure.
 import { isKnown, type ToldCause, toldCauses } from "./failures/told-causes.ts";
 import { nextSteps } from "./gaps/next-steps.ts";
 import { type Case, junitXml, type Suite } from "./junit-xml.ts";
+import { keyNotes } from "./key-lines.ts";
 import { partsLines } from "./parts-text.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
@@ -84,9 +85,10 @@ export function junitReport(given: Report): string {
 function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Suite[] {
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
   const cases = routeRows(report).map(({ route, state, text, notes }) => {
-    const leftOut = leftOutOfRoutes({ routes: report.routes?.filter((one) => one.route === route) });
+    const own = { routes: report.routes?.filter((one) => one.route === route) };
+    const leftOut = [...keyNotes(own), ...leftOutOfRoutes(own)];
     const failures = textOf(
-      violations.filter((one) => one.route?.name === route),
+      violations.filter((one) => (one.route?.name ?? one.operation) === route),
       causes,
     );
     return {

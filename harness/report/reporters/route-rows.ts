@@ -5,6 +5,7 @@ import type { ReportedRoute } from "../reported-route.ts";
 import { worstOf } from "../reported-route.ts";
 import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
+import { keyNotes } from "./key-lines.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
 
 export interface RouteRow {
@@ -92,7 +93,7 @@ export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | 
 /** A server error comes first, because it may be a lost request. */
 export function allNotes(report: Report): readonly string[] {
   const { serverErrors, others } = notesOfRoutes(report);
-  return [...serverErrors, ...leftOutOfRoutes(report), ...report.notes, ...others];
+  return [...serverErrors, ...keyNotes(report), ...leftOutOfRoutes(report), ...report.notes, ...others];
 }
 
 /** Such as `14 routes: 1 failed, 13 passed`. */

@@ -17,6 +17,7 @@ import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
 import { type ReportedRoute, worstOf } from "../reported-route.ts";
+import { withKeyChecks } from "./key-results.ts";
 import { operationRows } from "./operation-rows.ts";
 
 const UNREACHED = "not tested: no journey reaches it";
@@ -28,7 +29,7 @@ export function routesIn(judgement: Judgement, report: Report): Pick<Report, "ro
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
   const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
   const rows = run?.groupKinds?.includes("journey")
-    ? groups.map((one) => rowOf(one, report))
+    ? groups.map((one) => withKeyChecks(rowOf(one, report), one, judgement))
     : operationRows(judgement, report);
   const reason = "not tested: it is in `untested` of the target file";
   const untested = (run?.untested ?? []).map(
@@ -69,7 +70,8 @@ export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
       return distinct.length > 0 || field === "operations" ? [[field, distinct]] : [];
     });
     const others = Object.entries(worst).filter(([field]) => !LISTS.some((one) => one === field));
-    return Object.fromEntries([...others, ...lists]);
+    const key = same.flatMap((one) => (one.key ? [["key", one.key]] : [])).slice(0, 1);
+    return Object.fromEntries([...others, ...key, ...lists]);
   });
 }
 

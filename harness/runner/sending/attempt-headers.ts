@@ -126,7 +126,7 @@ function eventOf({ endpoint, payload }: AttemptPlan): string {
 }
 
 /** An entry such as `x-replay: force`. Without a value it is "true". */
-function internalHeader(entry: string): readonly [name: string, value: string] {
+export function internalHeader(entry: string): readonly [name: string, value: string] {
   const [name = "", ...value] = entry.split(":");
   return [name.trim().toLowerCase(), value.join(":").trim() || "true"];
 }

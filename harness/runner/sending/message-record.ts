@@ -114,5 +114,7 @@ export function conditionAtStore(
   { file }: Stage["target"],
   { condition, endpoint }: Pick<Attempt, "condition" | "endpoint">,
 ): Attempt["condition"] {
-  return condition !== null && file.operations[endpoint]?.[condition] !== undefined ? null : condition;
+  // The gate places the faults of a journey.
+  const isElsewhere = condition !== null && (file.journeys ?? file.operations[endpoint]?.[condition]) !== undefined;
+  return isElsewhere ? null : condition;
 }

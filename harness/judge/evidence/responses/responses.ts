@@ -4,6 +4,7 @@
  * situation.
  */
 
+import { isKeyCheck } from "../../../model/run/contract-checks.ts";
 import type { EndpointFacts } from "../../../model/run/event.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { RETENTION_END_SHARE, UNANSWERED_WORK_MS } from "../../../model/run/tolerances.ts";
@@ -25,15 +26,25 @@ const OF_A_JOURNEY: EndpointFacts = {
   isDownstream: false,
 };
 
+/** For the checks of its contract, with the defaults of an operation. */
+const OF_A_KEYED_ROUTE: EndpointFacts = { ...OF_A_JOURNEY, success: [200, 201, 202, 204], invalidStatus: [400, 422] };
+
 export function hasResponse(recorded: Recorded): recorded is RecordedResponse {
   return recorded.outcome.kind === "responded";
 }
 
 export function endpointOf(history: History, recorded: Recorded): EndpointFacts {
   const { endpoints, groupKinds } = history.run;
-  const facts = endpoints[recorded.attempt.endpoint] ?? (groupKinds?.includes("journey") ? OF_A_JOURNEY : undefined);
+  const facts =
+    endpoints[recorded.attempt.endpoint] ?? (groupKinds?.includes("journey") ? routeOf(history, recorded) : undefined);
   if (facts === undefined) throw new Error(`the history does not describe the endpoint ${recorded.attempt.endpoint}`);
   return facts;
+}
+
+/** A form redirects after its success. A changed field is sent only with a value that the route has accepted. */
+function routeOf(history: History, { attempt, outcome }: Recorded): EndpointFacts {
+  const isRedirect = outcome.kind === "responded" && outcome.status >= 300 && outcome.status < 400;
+  return isKeyCheck(history) && !isRedirect && attempt.payload.kind !== "changed" ? OF_A_KEYED_ROUTE : OF_A_JOURNEY;
 }
 
 /** In a load, deliveries and operations without a key keep their own contract beside the others. */

@@ -1,7 +1,7 @@
 /** Which run this report is about, and the command that repeats it. */
 
 import type { VNode } from "preact";
-import { isKeylessRun } from "../../parts/report-parts.ts";
+import { hasContract } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 
 export function Footer({ report }: { report: Report }): VNode {
@@ -13,7 +13,7 @@ export function Footer({ report }: { report: Report }): VNode {
         <dd>{target}</dd>
         <dt>Run</dt>
         <dd>{`${startedAt}, ${(durationMs / 1000).toFixed(1)} s, ${attempts} requests, seed ${seed}`}</dd>
-        {!isKeylessRun(report) && (
+        {hasContract(report) && (
           <>
             <dt>Contract</dt>
             <dd>{contract}</dd>

@@ -87,6 +87,8 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
 
 export function headlineOf(violation: ReportedViolation, story: Story | null): string {
   if (violation.route) return routeHeadline(violation.route);
+  if (violation.isOfJourney)
+    return `${violation.operation}: ${headlineOf({ ...violation, isOfJourney: undefined }, story)}`;
   if (violation.rule !== undefined) return `The rule ${violation.rule.name} was broken`;
   const headline =
     HEADLINES[violation.invariant as InvariantId] ?? keylessWords(violation)?.headline ?? violation.message;

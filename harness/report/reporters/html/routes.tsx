@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { toldCauses } from "../failures/told-causes.ts";
+import { keyNotes } from "../key-lines.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
 import { foldedRoutes } from "../route-rows.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
@@ -11,7 +12,7 @@ export function Routes({ report }: { report: Report }): VNode | null {
   if (rows.length === 0 && folded === undefined) return null;
   // A hundred such rows would push the first failure off the screen.
   const unreached = (report.routes ?? []).filter(({ isUnreached }) => isUnreached);
-  const [causes, leftOut] = [toldCauses(report), leftOutOfRoutes(report)];
+  const [causes, leftOut] = [toldCauses(report), [...keyNotes(report), ...leftOutOfRoutes(report)]];
   return (
     <table id="routes">
       <thead>
@@ -22,7 +23,9 @@ export function Routes({ report }: { report: Report }): VNode | null {
       </thead>
       <tbody>
         {rows.map(({ route, mark, text, notes }) => {
-          const cause = causes.find(({ lead, others }) => [lead, ...others].some((one) => one.route?.name === route));
+          const cause = causes.find(({ lead, others }) =>
+            [lead, ...others].some((one) => (one.route?.name ?? one.operation) === route),
+          );
           return (
             <tr key={route} class={mark}>
               <th scope="row" class="mono">

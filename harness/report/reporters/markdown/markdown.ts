@@ -1,7 +1,7 @@
 /** The report for pull requests and job summaries. */
 
 import { contractText } from "../../contract-text.ts";
-import { isKeylessRun, textsFromParts } from "../../parts/report-parts.ts";
+import { hasContract, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -31,7 +31,7 @@ export function markdownReport(given: Report): string {
   const lines = [
     titleOf(report),
     "",
-    `${isKeylessRun(report) ? "" : `Contract ${contractText(report.contract)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    `${!hasContract(report) ? "" : `Contract ${contractText(report.contract)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...routes(report),
     ...summary(report),

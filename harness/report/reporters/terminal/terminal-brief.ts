@@ -9,6 +9,7 @@ import { sentence, toldCauses } from "../failures/told-causes.ts";
 import { fewNames } from "../few-names.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
+import { keyNotes } from "../key-lines.ts";
 import { printable } from "../printable.ts";
 import { isUnproved, proofOfRun } from "../proof-table.ts";
 import { type Remark, remarksOf, remarkText } from "../remarks.ts";
@@ -50,6 +51,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     titleLine(report, colors),
     ...routeLines(routes, colors),
     coverageLine(report),
+    ...keyNotes(report, true),
     ...leftOutOfRoutes(report, MASKED_NAMES_MAX).map((line) => `${colors.yellow("note:")} ${line}`),
     ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
     ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
@@ -66,7 +68,9 @@ export function briefReport(given: Report, options: TerminalOptions): string {
 
 function coverageLine(report: Report): string {
   if (!isJourneyRun(report) && !report.routes?.length) return watchedText(report);
-  const trials = isJourneyRun(report) ? report.invariants.reduce((sum, { checked }) => sum + checked, 0) : 0;
+  const trials = isJourneyRun(report)
+    ? (report.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked ?? 0)
+    : 0;
   return `${routeCounts(report)}. ${sentence(watchedText(report))}${trials > 0 ? ` (${counted(trials, "trial")})` : ""}`;
 }
 
@@ -84,7 +88,9 @@ function remarkLists(
   const noted = (note: string): string => `${colors.yellow("note:")} ${note}`;
   // The rows of a journey say these things for each route.
   const ofOperations = (lines: Lines): Lines => (isJourneyRun(report) ? [] : lines);
-  const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
+  const tolerated = toldCauses(report).filter(
+    ({ isAdvice, isKnown, lead }) => (isAdvice || isKnown) && !(isJourneyRun(report) && lead.route),
+  );
   // The summary prints the first reason itself.
   const inconclusive = gapsOf(report).inconclusive.slice(inconclusiveReason(report, result).length);
   const steps = result === "fail" ? [] : nextSteps(report, options.isNarrowed);
@@ -93,7 +99,7 @@ function remarkLists(
     unwatchedLines(report),
     serverErrors.map(noted),
     knownLines(report),
-    [...ofOperations(tolerated.map((cause) => causeLine(cause, options, colors))), ...limitLines(report, colors)],
+    [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
     ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),
     result === "fail" ? [] : unprovedLines(report),
     remarks("warning").map(colors.yellow),

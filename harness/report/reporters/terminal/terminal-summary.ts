@@ -2,7 +2,7 @@
 
 import { exitCodeOf } from "../../../core/exit.ts";
 import { contractText } from "../../contract-text.ts";
-import { isJoined, isKeylessRun } from "../../parts/report-parts.ts";
+import { hasContract, isJoined } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { stateOf } from "../failures/known-text.ts";
@@ -22,7 +22,7 @@ const UNRESOLVED_SHOWN_MAX = 10;
 
 export function titleLine(report: Report, colors: Colors): string {
   const { target, contract, seed, starts } = report;
-  const promised = isKeylessRun(report) ? "" : `  contract ${contractText(contract)}`;
+  const promised = !hasContract(report) ? "" : `  contract ${contractText(contract)}`;
   return `${colors.bold(`idemproof ${target}`)}${promised}  ${colors.dim(`(${starts ? counted(starts.length, "start") : `seed ${seed}`})`)}`;
 }
 

@@ -69,6 +69,10 @@ export class Findings {
     return this.#failuresLike(plan).length > 0;
   }
 
+  hasFailedWith(members: readonly string[]): boolean {
+    return this.#failures.some(({ plan }) => plan.steps.flatMap(membersIn).some((one) => members.includes(one)));
+  }
+
   /** In trials that this request has with itself. */
   hasFailed(member: string, kinds: readonly TrialPlan["kind"][]): boolean {
     return kinds.some((kind) => this.#failures.some(({ plan }) => familyOf(plan) === JSON.stringify([kind, [member]])));

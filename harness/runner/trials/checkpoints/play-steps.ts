@@ -28,7 +28,7 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
     if (index > 0) await target.settle(quietMs, pollMsMax);
     // A repeat goes to another replica, which has nothing of the first request in its memory.
     if (step.do === "deliver") await play.send(step.members, kind === "repeat" ? index : 0, step);
-    else if (step.do === "overtake" ? !(await overtake(play, step)) : step.do !== "fail" || !(await fail(play, step)))
+    else if (step.do === "overtake" ? !(await overtake(play, step)) : step.do !== "fail" || !(await failAt(play, step)))
       return false;
   }
   return true;
@@ -58,7 +58,8 @@ async function overtake(
   }
 }
 
-async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
+/** False: the point was not reached. */
+export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
   const { tools, target } = play.setting;
   const { trial } = play;
   const { id, at, isAfter = id === "reply-lost" } = fault;

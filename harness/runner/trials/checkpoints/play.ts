@@ -2,7 +2,7 @@
 import type { RestoredTrial } from "../../../model/run/related.ts";
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../../model/run/restored.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
+import type { Attempt, HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
 import type { Member } from "../related/group.ts";
 import { Trial, type TrialTools } from "../related/trial.ts";
 import type { Checkpoint } from "./checkpoint.ts";
@@ -24,6 +24,8 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly tookMs: number;
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
+  /** Only for a check of the contract: what the history says about its attempts. */
+  readonly attempt?: Partial<Attempt>;
 }
 
 interface SendOptions {
@@ -109,11 +111,12 @@ export class Play {
     const { isOneReplica, isThroughLink = false, isFaulted = false } = options;
     await target.untilUp();
     const members = names.map((name) => this.memberOf(name));
-    const built = members.map((member, at) => ({
-      ...this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas),
-      abortAfterMs: GIVES_UP.ms + GIVES_UP.times * this.setting.requestOf(member.name).tookMs,
-      isThroughLink,
-    }));
+    const built = members.map((member, at) => {
+      const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
+      const { tookMs, attempt } = this.setting.requestOf(member.name);
+      const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs;
+      return { ...one, attempt: { ...one.attempt, ...attempt }, abortAfterMs, isThroughLink };
+    });
     const from = performance.now();
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     this.setting.tools.stage.signal.throwIfAborted();

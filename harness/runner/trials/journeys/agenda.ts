@@ -1,5 +1,7 @@
 /** Which kind of trial has run on which route of a journey. All environments that test the journey share it. */
+import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 import { Findings } from "../checkpoints/findings.ts";
+import type { KeyChecks } from "./keys/key-checks.ts";
 
 export class Agenda {
   /** By route: the titles of the phases. */
@@ -8,6 +10,10 @@ export class Agenda {
   /** A phase may build on the ones before it, so only one environment works on a route at a time. */
   readonly busy = new Set<string>();
 
+  readonly keyChecks: KeyChecks;
+  /** Left out: all kinds of trials. */
+  readonly choice: ScenarioChoice | undefined;
+
   /** The tier that the first environment has reached, from 0. */
   tier = 0;
   /** The routes that neither a restart nor a new recording has cured. */
@@ -15,6 +21,11 @@ export class Agenda {
 
   /** The routes whose trials or restarts take long. They wait until the others have had their races. */
   readonly slow = new Set<string>();
+
+  constructor(keyChecks: KeyChecks, choice: ScenarioChoice | undefined) {
+    this.keyChecks = keyChecks;
+    this.choice = choice;
+  }
 
   isDue(route: string): boolean {
     return this.tier > 0 || !this.slow.has(route);

@@ -1,5 +1,6 @@
 /** The requests of a recording, each with a name that it has in every run. */
 import type { StateChange } from "../../../model/run/state-changes.ts";
+import type { Contract } from "../../../model/target/contract.ts";
 import { type JourneyFile, plainRoute, type RouteAnswer } from "../../../model/target/journeys.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 import { withoutEnvironment } from "../../../model/target/secrets.ts";
@@ -32,6 +33,7 @@ export function requestsOf(
   journey: JourneyFile,
   target: RestorableTarget,
   prefix: string,
+  contract?: Contract,
 ): readonly JourneyRequest[] {
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
@@ -41,7 +43,7 @@ export function requestsOf(
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
     const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
-    const evidence = onceEvidenceOf(one, route);
+    const evidence = onceEvidenceOf(one, route, contract);
     const onceBy = answer === "allowed" ? undefined : (evidence.onceBy ?? (answer === "once" ? "owner" : undefined));
     const all = target.changes(one.before, one.settled);
     const changes = all.filter((change) => !target.isEqual([change], []));

@@ -1,4 +1,5 @@
 /** One writing request of a journey, as the trials with its other requests see it. */
+import type { Contract } from "../../../model/target/contract.ts";
 import { isSecretHeader } from "../../../model/target/secret-names.ts";
 import type { Extent } from "../checkpoints/own-trials.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
@@ -12,6 +13,9 @@ export interface JourneyRoute {
   readonly all: readonly JourneyRequest[];
   /** None of its first clean plays had a success, as with a link that has expired. */
   readonly isRefused: boolean;
+  /** Left out if the target file names none. */
+  readonly contract?: Contract | undefined;
+  readonly keyChecks: { play(route: JourneyRoute): Promise<void> };
 }
 
 /** `routes`: all that are tested. */

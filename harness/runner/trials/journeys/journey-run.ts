@@ -4,17 +4,20 @@ import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import { until } from "../../../environment/until.ts";
-import { type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import { CleanPlays } from "../checkpoints/clean-plays.ts";
 import { learnRepeat } from "../checkpoints/own-trials.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { RestoredRun } from "../checkpoints/restored-run.ts";
 import type { TrialTools } from "../related/trial.ts";
-import { Agenda } from "./agenda.ts";
+import type { Agenda } from "./agenda.ts";
 import { findWriters, type Writer } from "./find-writers.ts";
 import { type JourneyRequest, requestsOf } from "./journey-requests.ts";
 import { isEntrance, type JourneyRoute, laterThan } from "./journey-route.ts";
+import { placeInWords } from "./keys/key-place.ts";
+import { keyAt } from "./once-evidence.ts";
 import { NOT_BEGUN } from "./phases.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "./record-test.ts";
 import { unreadBodies } from "./request-content.ts";
@@ -44,7 +47,7 @@ export class JourneyRun {
   #roles: JourneyRoles | undefined;
   #pauses: Pauses = "short";
 
-  constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda = new Agenda()) {
+  constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda: Agenda) {
     this.agenda = agenda;
     this.name = name;
     this.file = file;
@@ -71,6 +74,10 @@ export class JourneyRun {
     );
     await this.#routesAmong(all, isWanted);
     this.#waiting = [];
+  }
+
+  get #contract(): Contract | undefined {
+    return contractOfJourney(this.tools.stage.target, this.file);
   }
 
   /** For the history. */
@@ -119,7 +126,7 @@ export class JourneyRun {
     stage.trialWatch?.tell(`recording ${this.name}`);
     const recorded = await this.#recordTest();
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
-    const all = requestsOf(recorded, this.file, this.target, prefix);
+    const all = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     this.#noteGaps(recorded, all);
     stage.trialWatch?.tell(`${counted(all.length, "request")} recorded. Clean plays show which of them write`);
     return all;
@@ -151,6 +158,11 @@ export class JourneyRun {
   #noteGaps({ hasUpgrades }: RecordedTest, all: readonly JourneyRequest[]): void {
     if (hasUpgrades) this.omitted.add(`the messages of ${this.name} over WebSockets were not tested`);
     for (const sentence of unreadBodies(all)) this.omitted.add(sentence);
+    const contract = this.#contract;
+    if (contract !== undefined && all.every(({ request }) => keyAt(request, contract.key) === undefined))
+      this.omitted.add(
+        `\`contract\` was not checked, because no request of ${this.name} has a key in ${placeInWords(contract.key)}. Let the test send one, or set \`contract.key.placement\``,
+      );
     const { snapshot, saved } = this.file;
     if (snapshot && !saved && !this.tools.stage.target.updatesSnapshots)
       this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
@@ -165,7 +177,8 @@ export class JourneyRun {
   async #madeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
     const { request, plays, isRefused = false } = writer;
     const facts = await factsOf(writer, all, this.name, this.#roles);
-    return { request, run: new RestoredRun(plays, facts, this.agenda.findingsOf(request.name)), all, isRefused };
+    const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
+    return { request, run, all, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
   }
 
   async routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {

@@ -1,6 +1,9 @@
 /** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
+
+import { onceFor } from "../../../core/once-for.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
+import type { RestoredRun } from "../checkpoints/restored-run.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
 import { sharesRow } from "./pair-trials.ts";
 import { asOtherUsers, type OfOtherUser, withNewKey, withOtherFields, withUsedKeys } from "./variants.ts";
@@ -28,24 +31,29 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   }
 };
 
-export const tryOtherUses: Phase = async (route) => {
-  const { request, run, all } = route;
-  if (request.key === undefined || request.isSigned || (request.onceBy !== "header" && request.onceBy !== "field"))
-    return;
+export const tryOtherPayloads: Phase = async (route) => {
+  const { request, run, contract } = route;
+  if (!hasOwnKey(route)) return;
   const { name } = request;
+  const kind = contract?.fingerprint === "none" ? "repeat" : "variation";
   for (const other of withOtherFields(request).map((one) => join(route, one))) {
     const effect = await effectAlone(route, other);
     // A key in a field may be unique only together with another field.
     const expects = request.onceBy === "header" ? [[name]] : [[name], [name, other]];
-    if (effect === "other") await run.try(sequenceTrial("variation", [name, other], { expects }));
+    if (effect === "other") await run.try(sequenceTrial(kind, [name, other], { expects }));
   }
-  await tryOtherUsers(route);
+};
+
+export const tryUsedKeys: Phase = async (route) => {
+  const { request, run, all } = route;
+  if (!hasOwnKey(route) || isShared(route, "caller") || isShared(route, "endpoint")) return;
   for (const other of withUsedKeys(request, all).map((one) => join(route, one)))
     await run.try(sequenceTrial("variation", [other], { expects: [[], [other]] }));
 };
 
-async function tryOtherUsers(route: JourneyRoute): Promise<void> {
+export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   const { request, run, all } = route;
+  if (!hasOwnKey(route) || isShared(route, "caller")) return;
   const { name } = request;
   const others = asOtherUsers(request, all);
   const effects: Effect[] = [];
@@ -62,6 +70,17 @@ async function tryOtherUsers(route: JourneyRoute): Promise<void> {
     run.omitted.add(
       `the key of ${request.route} was not tried for another user, who gets 401 there. Sign in both users before that request`,
     );
+}
+
+/** Its client chooses the key, and may change the request. */
+function hasOwnKey({ request }: JourneyRoute): boolean {
+  return request.key !== undefined && !request.isSigned && (request.onceBy === "header" || request.onceBy === "field");
+}
+
+/** The contract lets such a request get the first response. */
+function isShared({ contract }: JourneyRoute, dimension: "caller" | "endpoint"): boolean {
+  const promised = contract?.scope[dimension];
+  return Array.isArray(promised) && promised.includes("shared");
 }
 
 /** The test signs this user in only later, so the key comes then. False: it stays untried. */
@@ -83,8 +102,16 @@ async function tryLaterUser(route: JourneyRoute, other: OfOtherUser): Promise<bo
   return true;
 }
 
-/** Compared with the recorded request. */
-async function effectAlone({ run }: JourneyRoute, member: string): Promise<Effect> {
+const knownEffects = onceFor((_: RestoredRun) => new Map<string, Effect>());
+
+/** Compared with the recorded request. Plays it only the first time. */
+export async function effectAlone({ run }: JourneyRoute, member: string): Promise<Effect> {
+  const effect = knownEffects(run).get(member) ?? (await playedAlone(run, member));
+  knownEffects(run).set(member, effect);
+  return effect;
+}
+
+async function playedAlone(run: RestoredRun, member: string): Promise<Effect> {
   const { plays } = run;
   const play = await plays.send(sequenceTrial("clean", [member]), (one) => one.send([member], 0));
   await plays.lookBeforeJobs(play);

@@ -2,11 +2,14 @@
  * Does a request promise to take effect once? The names of its headers and fields decide that. A wrong guess loses
  * no request, and `routes` in the target file corrects it.
  */
+import { fieldIn } from "../../../core/field.ts";
 import type { OnceBy } from "../../../model/run/restored.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { holds } from "../checkpoints/checkpoint.ts";
 import { RANDOM_ID } from "../checkpoints/row-cells.ts";
-import { fieldsOf } from "./exact-request.ts";
+import { bodyTextOf, fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const KEY = /idempoten|dedup|repeatability.request/;
@@ -25,7 +28,24 @@ export interface OnceEvidence {
   readonly isScheduled: boolean;
 }
 
-export function onceEvidenceOf({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
+/** The key where a contract has it, unless that is the path. */
+export function keyAt(request: HttpRequest, { placement }: Contract["key"]): string | undefined {
+  if ("header" in placement) return request.headers[placement.header.toLowerCase()]?.replaceAll('"', "") || undefined;
+  if (!("body" in placement)) return undefined;
+  return (
+    fieldsOf(request).get(placement.body) || String(fieldIn(bodyTextOf(request), placement.body) ?? "") || undefined
+  );
+}
+
+/** The place that a contract names for its key needs no guess. */
+export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: Contract): OnceEvidence {
+  const guessed = guessedEvidence(exchanged, route);
+  const key = contract && keyAt(exchanged.request, contract.key);
+  if (contract === undefined || key === undefined || key === guessed.key) return guessed;
+  return { ...guessed, key, onceBy: "header" in contract.key.placement ? "header" : "field", isScheduled: false };
+}
+
+function guessedEvidence({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
   const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
   const header = (name: RegExp) =>
     Object.entries(request.headers)

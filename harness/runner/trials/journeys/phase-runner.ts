@@ -5,7 +5,7 @@ import { jobOf } from "../checkpoints/own-trials.ts";
 import { ControlLost } from "../checkpoints/restored-run.ts";
 import type { Agenda } from "./agenda.ts";
 import type { JourneyRoute } from "./journey-route.ts";
-import type { ListedPhase } from "./phases.ts";
+import { isDue, type ListedPhase } from "./phases.ts";
 
 const LOOK_EVERY_MS = 20;
 /** After this time in one phase, a route lets the others go first. */
@@ -64,7 +64,7 @@ export class PhaseRunner {
   async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
     const { run } = route;
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
-    if (this.#gets(phase, route)) {
+    if (this.#gets(phase, route) && isDue(phase, this.#agenda.choice)) {
       run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
       const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
       if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);

@@ -2,6 +2,8 @@
  * The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. They form tiers, and
  * a route that does not play clean is cured before the next tier begins.
  */
+
+import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
 import {
   tryBursts,
   tryDuplicates,
@@ -12,7 +14,7 @@ import {
 } from "../checkpoints/own-trials.ts";
 import { noteRepeatLines } from "./journey-lines.ts";
 import type { Phase } from "./journey-route.ts";
-import { tryLateRepeats, tryOtherUses } from "./key-trials.ts";
+import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
 import { tryExpiredLeases } from "./lease-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
@@ -20,6 +22,8 @@ import { tryPairs } from "./pair-trials.ts";
 export interface ListedPhase {
   readonly title: string;
   readonly play: Phase;
+  /** The scenarios that test operations in the same way. Their ids select it. Left out: it always runs. */
+  readonly scenarios?: readonly string[];
   /** A quick run gives no other phase to a request whose writes could only give notes, or whose restarts take long. */
   readonly isBasic?: true;
   /** Only the first environment has Toxiproxy, and the self-check plants its defects in the trials of that one. */
@@ -40,27 +44,84 @@ const DUPLICATES: readonly ListedPhase[] = [
     isBasic: true,
     needsFirstEnvironment: true,
   },
-  { title: "held duplicates", play: ({ run }, extent) => tryDuplicates(run, extent) },
-  { title: "bursts", play: ({ run }, extent) => tryBursts(run, extent), isBasic: true, needsFirstEnvironment: true },
-  { title: "late repeats", play: tryLateRepeats, isBasic: true },
-  { title: "other uses of the key", play: tryOtherUses, isBasic: true },
+  {
+    title: "held duplicates",
+    play: ({ run }, extent) => tryDuplicates(run, extent),
+    scenarios: [
+      ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],
+      ...["retry-while-in-flight", "double-click", "scheduled-run", "work-two-workers"],
+    ],
+  },
+  {
+    title: "bursts",
+    play: ({ run }, extent) => tryBursts(run, extent),
+    scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
+  { title: "late repeats", play: tryLateRepeats, scenarios: ["retry-after-answer", "resource-used-up"], isBasic: true },
+  {
+    title: "other payloads",
+    play: tryOtherPayloads,
+    scenarios: ["each-field-changed", "other-payload-after-completion"],
+    isBasic: true,
+  },
+  { title: "other users", play: tryOtherUsers, scenarios: ["same-key-other-caller"], isBasic: true },
+  {
+    title: "keys of other requests",
+    play: tryUsedKeys,
+    scenarios: ["same-key-other-route", "same-key-other-resource"],
+    isBasic: true,
+  },
+  // It follows `--only` itself.
+  {
+    title: "checks of the key",
+    play: (route) => route.keyChecks.play(route),
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
 ];
 
 const RACES: readonly ListedPhase[] = [
-  { title: "the last allowed request", play: tryLastAllowed },
-  { title: "races with other requests", play: tryPairs },
-  { title: "races after a first request", play: tryLaterRace },
-  { title: "races on two objects", play: tryOtherObjects },
+  { title: "the last allowed request", play: tryLastAllowed, scenarios: ["race"] },
+  {
+    title: "races with other requests",
+    play: tryPairs,
+    scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
+  },
+  { title: "races after a first request", play: tryLaterRace, scenarios: ["race"] },
+  { title: "races on two objects", play: tryOtherObjects, scenarios: ["race"] },
 ];
 
 const ERRORS: readonly ListedPhase[] = [
-  { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },
-  { title: "lost responses", play: ({ run }) => tryLostResponse(run), needsFirstEnvironment: true },
+  {
+    title: "errors",
+    play: ({ run }, extent) => tryErrors(run, extent),
+    scenarios: [
+      ...["each-write-refused", "database-errors", "failure-before-effect", "retries-after-failure", "each-reply-lost"],
+      ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
+    ],
+  },
+  {
+    title: "lost responses",
+    play: ({ run }) => tryLostResponse(run),
+    scenarios: ["client-network", "client-disconnects"],
+    needsFirstEnvironment: true,
+  },
   // The errors show which stored times must not age.
-  { title: "expired leases", play: tryExpiredLeases },
+  {
+    title: "expired leases",
+    play: tryExpiredLeases,
+    scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],
+  },
 ];
 
-const KILLS: ListedPhase = { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true };
+const KILLS: ListedPhase = {
+  title: "kills",
+  play: ({ run }, extent) => tryKills(run, extent),
+  scenarios: ["holder-killed", "holder-lost", "work-killed"],
+  restarts: true,
+};
 
 export const TIERS: readonly Tier[] = [
   { title: "repeats and duplicates", phases: DUPLICATES },
@@ -72,6 +133,20 @@ export const TIERS: readonly Tier[] = [
 /** With the earlier tiers, because a route may need them again. `tier`: from 0. */
 export function phasesUpTo(tier: number): readonly ListedPhase[] {
   return TIERS.slice(0, tier + 1).flatMap(({ phases }) => phases);
+}
+
+export const PHASES = phasesUpTo(TIERS.length - 1);
+
+export function isDue({ scenarios }: ListedPhase, choice: ScenarioChoice | undefined): boolean {
+  return scenarios === undefined || isChosen(scenarios, choice);
+}
+
+/** At most one sentence. */
+export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
+  const titles = (all: readonly ListedPhase[]): string => all.map(({ title }) => title).join(", ");
+  const [due, left] = [PHASES.filter((one) => isDue(one, choice)), PHASES.filter((one) => !isDue(one, choice))];
+  if (left.length === 0) return [];
+  return [choice?.only ? `--only left out all trials but ${titles(due)}` : `--except left out ${titles(left)}`];
 }
 
 export const NOT_BEGUN = "the run ended before its first trial";

@@ -13,7 +13,9 @@ const MISSED_JOB =
   "most trials did not reach its job. Let the worker poll at least once a second in tests, without a backoff";
 
 /** `isWhole`: the route was meant to get all phases. */
-export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhole = true): RestoredGroup {
+export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RestoredGroup {
+  const { run, all } = route;
+  const key = journey.agenda.keyChecks.of(route);
   const { secrets, running, target } = journey.tools.stage;
   const group = run.record();
   const { notTested: problem, answer } = group.restored;
@@ -45,6 +47,7 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
     ...group,
     restored: {
       ...group.restored,
+      ...(key && { key }),
       ...(unreached && { unreached }),
       ...(lack !== undefined && { isUnfinished: true }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),

@@ -6,12 +6,15 @@ import { TrialTraces } from "../../trace/trial-traces.ts";
 import { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { RelatedStep } from "../related/group-run.ts";
 import type { TrialTools } from "../related/trial.ts";
+import { Agenda } from "./agenda.ts";
 import { ChosenRoutes } from "./chosen-routes.ts";
 import { playRecipe } from "./chosen-trials.ts";
 import { FurtherEnvironments } from "./further-environments.ts";
 import { withQuestionedLines } from "./journey-lines.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
+import { KeyChecks } from "./keys/key-checks.ts";
+import { unchosenInWords } from "./phases.ts";
 import { TestFailure } from "./record-test.ts";
 import { cureByRestarts } from "./restart-cure.ts";
 import { joinedRecords, recordOf } from "./route-record.ts";
@@ -28,13 +31,15 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
   traces.endIdleTime();
   const start = await target.checkpoint();
   const choice = new ChosenRoutes(chosen);
+  using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RestoredGroup[] = [];
   const journeys = Object.entries(stage.target.file.journeys ?? {});
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
     if (isUsed) await target.restore(start, { restarts: true });
     isUsed = true;
-    const journey = new JourneyRun(tools, target, name, file);
+    const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, chosen?.scenarios));
+    for (const text of unchosenInWords(chosen?.scenarios)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);

@@ -52,6 +52,10 @@ export function withUsedKeys(one: JourneyRequest, all: readonly JourneyRequest[]
     .flatMap(({ name, key }) => (key ? withKey(one, `with the key of ${name}`, key) : []));
 }
 
+export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean {
+  return String(credentialsOf(one)) === String(credentialsOf(other));
+}
+
 /** Another operation with the same payload. A request without a key is one already. `number`: from 1. */
 export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
   if (one.key === undefined) return one;

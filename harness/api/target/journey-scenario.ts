@@ -1,0 +1,29 @@
+/** On a journey, the id of a scenario selects the trials and the checks that do what it does for operations. */
+import { isKeySituation, KEY_SITUATIONS } from "../../model/run/key-checks.ts";
+import { isChosen, type RouteChoice } from "../../model/run/route-choice.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import { PHASES } from "../../runner/trials/journeys/phases.ts";
+import { loadScenarios } from "../scenarios.ts";
+import { withRouteChoice } from "./route-selection.ts";
+
+interface Ids {
+  readonly only?: readonly string[] | undefined;
+  readonly except?: readonly string[] | undefined;
+}
+
+/** The chosen scenarios. That of journeys is among them if an id selects any of its trials. */
+export async function chosenScenarios({ only, except }: Ids, routes: RouteChoice): Promise<readonly Scenario[]> {
+  const chosen = await loadScenarios(only, except);
+  const all = await loadScenarios();
+  const headings = all
+    .filter(({ id }) => isKeySituation(id))
+    .map(({ id, title, requirement }) => ({ id, title, requirement }));
+  const selectable = [
+    ...PHASES.flatMap(({ scenarios }) => (scenarios ? [scenarios] : [])),
+    ...Object.keys(KEY_SITUATIONS).map((id) => [id]),
+  ];
+  const hasJourney = selectable.some((ids) => isChosen(ids, { only, except }));
+  return all
+    .filter(({ id }) => chosen.some((one) => one.id === id) || (id === "journey" && hasJourney))
+    .map((one) => withRouteChoice(one, { ...routes, scenarios: { only, except, headings } }));
+}

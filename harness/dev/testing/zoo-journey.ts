@@ -1,0 +1,39 @@
+/** Makes a journey of a shipped target: two users send its first operation once, each with a key of their own. */
+import { randomUUID } from "node:crypto";
+import { readFile, writeFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { parse } from "yaml";
+import { filledIn } from "../../core/placeholder.ts";
+import type { SavedStep } from "../../model/target/journeys.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+
+const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables"] as const;
+
+/** Resolves to the new target file. Undefined: the first operation has no key, or the target has none. */
+export async function writeJourneyOf(path: string, folder: string): Promise<string | undefined> {
+  const file = parse(await readFile(path, "utf8"), { merge: true }) as TargetFile;
+  const [operation] = Object.values(file.operations ?? {});
+  if (operation === undefined || operation.once || operation.scheduled || operation.command) return undefined;
+  const users = Object.values(file.callers ?? {}).slice(0, 2);
+  const steps = (users.length > 0 ? users : [{ headers: {} }]).flatMap(({ headers }, user): SavedStep[] => {
+    const sent = (request: object): SavedStep["request"] => {
+      const own = JSON.parse(filledIn(JSON.stringify(request), { operation: `order-of-user-${user}` }));
+      return { ...own, headers: { ...own.headers, ...headers, "idempotency-key": randomUUID() } };
+    };
+    const setup = Object.entries(operation.setup ?? {}).map(([name, { request, value }]) => ({
+      request: sent(request ?? {}),
+      ...(value && { take: { [name]: { value } } }),
+    }));
+    return [...setup, { request: sent(operation.request) }];
+  });
+  const { redeploy: _, ...start } = file.start ?? { directory: "." };
+  const target = {
+    ...Object.fromEntries(KEPT.map((key) => [key, file[key]])),
+    start: { ...start, directory: resolve(dirname(path), start.directory ?? ".") },
+    ...(file.http2 && { http2: file.http2 }),
+    journeys: { smoke: { file: "smoke.journey.yaml" } },
+  };
+  await writeFile(join(folder, "smoke.journey.yaml"), JSON.stringify({ steps }, null, 2));
+  await writeFile(join(folder, "target.yaml"), JSON.stringify(target, null, 2));
+  return join(folder, "target.yaml");
+}

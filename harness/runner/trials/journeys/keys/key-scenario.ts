@@ -1,0 +1,40 @@
+/** How a keyed route of a journey is put into the situation of one scenario. */
+import type { InvariantId } from "../../../../model/run/invariant.ts";
+import type { KeySituation, Seen } from "../../../../model/run/key-checks.ts";
+import type { Contract } from "../../../../model/target/contract.ts";
+import type { FixedRequest } from "../../checkpoints/play.ts";
+import type { KeyedRoute } from "./key-play.ts";
+
+export interface KeyScenario {
+  readonly id: KeySituation;
+  /** If this invariant finds nothing to check on a route, the scenario is inconclusive. */
+  readonly exercises?: InvariantId;
+  /** It also runs without a promise, and the report says what the service does. */
+  readonly isAlwaysShown?: true;
+  isPromised(contract: Contract): boolean;
+  /** A trial of the journey has shown harm in this situation. A broken promise would only be a second entry for it. */
+  hasFailed?(route: KeyedRoute): boolean;
+  play(route: KeyedRoute, contract: Contract): Promise<Seen>;
+}
+
+export function isDocumented(promise: unknown): boolean {
+  return promise !== "undocumented";
+}
+
+/** For a promise that only `operations` can check. */
+export function onlyForOperations(id: KeySituation, isPromised: KeyScenario["isPromised"], why: string): KeyScenario {
+  return { id, isPromised, play: async () => ({ notChecked: why }) };
+}
+
+/** Each response once. */
+export function gotAll(all: readonly string[]): Seen {
+  return { got: [...new Set(all)].join(" or ") };
+}
+
+export function hasLostRace({ run }: KeyedRoute): boolean {
+  return run.hasFailed("interleaving");
+}
+
+export function hasFailedWith({ run }: KeyedRoute, others: readonly FixedRequest[]): boolean {
+  return run.findings.hasFailedWith(others.map(({ name }) => name));
+}

@@ -1,0 +1,35 @@
+/** A key that no part of its file uses would look like a check that holds. So each command warns about it. */
+import { isMap } from "../core/json.ts";
+import type { Part } from "./parts.ts";
+
+interface Use {
+  readonly key: string;
+  readonly parts: readonly Part[];
+  /** Why the other parts do without it. */
+  readonly why: string;
+}
+
+const KEYED: readonly Part[] = ["operations", "deliveries"];
+const DESCRIBED: readonly Part[] = [...KEYED, "related"];
+
+const USES: readonly Use[] = [
+  { key: "contract", parts: [...KEYED, "journeys"], why: "no promise about keys is checked in a group" },
+  { key: "records", parts: KEYED, why: "journeys and groups read no records of keys by a query" },
+  { key: "start.redeploy", parts: KEYED, why: "journeys and groups deploy no other version" },
+  { key: "load.retentionMs", parts: KEYED, why: "journeys and groups do not check the retention" },
+  { key: "callers", parts: DESCRIBED, why: "a journey has the users of its test" },
+  { key: "data", parts: DESCRIBED, why: "a journey has the values of its test" },
+  { key: "size", parts: DESCRIBED, why: "the bursts of a journey have two requests" },
+  { key: "arrival", parts: DESCRIBED, why: "a journey holds statements, and measures no arrival" },
+  { key: "http2", parts: DESCRIBED, why: "a journey sends HTTP/1.1" },
+  { key: "explore", parts: DESCRIBED, why: "`explore` does not cover journeys" },
+];
+
+/** `parts`: those that the file has. */
+export function unusedKeyWarnings(written: unknown, parts: readonly Part[]): readonly string[] {
+  const has = (key: string): boolean =>
+    key.split(".").reduce((value, name) => (isMap(value) ? value[name] : undefined), written) !== undefined;
+  return USES.filter((use) => has(use.key) && !use.parts.some((part) => parts.includes(part))).map(
+    ({ key, why }) => `\`${key}\` has no effect, because ${why}. Remove it, or add \`operations\``,
+  );
+}
