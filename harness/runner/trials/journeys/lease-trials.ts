@@ -6,9 +6,11 @@ import { AGES_MS } from "../checkpoints/play-end.ts";
 import type { RestoredRun } from "../checkpoints/restored-run.ts";
 import type { Phase } from "./journey-route.ts";
 
+/** Stored times age in whole seconds. */
+const AFTER_LEASE_MS = 1_000;
 const OF_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
 
-export const tryExpiredLeases: Phase = async ({ run }, { isQuick, triesJob }) => {
+export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, triesJob }) => {
   const { name, plays, facts } = run;
   const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
   if (pauseMs === 0) return void run.omitted.add("no lease expired while its owner was held, because pauseMs is 0");
@@ -16,8 +18,10 @@ export const tryExpiredLeases: Phase = async ({ run }, { isQuick, triesJob }) =>
   const ofRequest = leasePoints(handler, false, isQuick);
   const ofJob = triesJob ? leasePoints(handler, true, isQuick) : [];
   const { hasQueue } = plays.target.gate;
-  const safeMs = ofRequest.length > 0 ? await longestSafePause(run, pauseMs) : undefined;
-  if (ofRequest.length > 0 && safeMs === undefined) run.omitted.add(forgottenSoon(facts.route, pauseMs));
+  const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
+  const pauses = [pauseMs, AGES_MS.lease, ...promised].filter((ms) => ms <= pauseMs).sort((one, other) => other - one);
+  const safeMs = ofRequest.length > 0 ? await longestSafePause(run, pauses) : undefined;
+  if (ofRequest.length > 0 && safeMs === undefined) run.omitted.add(forgottenSoon(facts.route, Math.min(...pauses)));
   if (ofJob.length > 0 && hasQueue) run.omitted.add(OF_QUEUE);
   const plans = [
     ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
@@ -28,10 +32,10 @@ export const tryExpiredLeases: Phase = async ({ run }, { isQuick, triesJob }) =>
 };
 
 /** A service may keep its keys only for minutes. A repeat after that is a new request, and no duplicate. */
-async function longestSafePause(run: RestoredRun, mostMs: number): Promise<number | undefined> {
+async function longestSafePause(run: RestoredRun, pauses: readonly number[]): Promise<number | undefined> {
   const { name, plays, facts } = run;
-  if (facts.repeat?.effect === "runs-again") return mostMs;
-  for (const ms of new Set([mostMs, Math.min(AGES_MS.lease, mostMs)])) {
+  if (facts.repeat?.effect === "runs-again") return pauses[0];
+  for (const ms of new Set(pauses)) {
     const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
       await one.send([name], 0);
       await one.ageTo(ms, false);
@@ -46,6 +50,5 @@ async function longestSafePause(run: RestoredRun, mostMs: number): Promise<numbe
 }
 
 function forgottenSoon(route: string, pauseMs: number): string {
-  const seconds = Math.min(AGES_MS.lease, pauseMs) / 1000;
-  return `no lease of ${route} expired while its owner was held, because even a finished request runs again after ${seconds} s`;
+  return `no lease of ${route} expired while its owner was held, because even a finished request runs again after ${pauseMs / 1000} s`;
 }
