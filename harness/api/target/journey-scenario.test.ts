@@ -6,7 +6,7 @@ import { chosenScenarios } from "./journey-scenario.ts";
 
 const idsOf = async (choice: object) => (await chosenScenarios(choice, {})).map(({ id }) => id);
 const titlesOf = (choice: object) =>
-  PHASES.filter((one) => isDue(one, { ...choice, headings: [] })).map(({ title }) => title);
+  PHASES.filter((one) => one.scenarios && isDue(one, { ...choice, headings: [] })).map(({ title }) => title);
 
 test("each id that selects something on a journey is that of a scenario", async () => {
   const ids = [...PHASES.flatMap(({ scenarios = [] }) => scenarios), ...Object.keys(KEY_SITUATIONS)];
@@ -21,7 +21,7 @@ test("a journey runs for an id that selects one of its trials or checks, and for
 });
 
 test("--only selects a kind of trial by any of its ids, and --except leaves it out only by the first", () => {
-  expect(titlesOf({ only: ["work-killed"] })).toEqual(["repeats", "checks of the key", "kills"]);
+  expect(titlesOf({ only: ["work-killed"] })).toEqual(["kills"]);
   expect(titlesOf({ only: ["journey"] })).toEqual(titlesOf({ except: ["work-killed"] }));
   expect(titlesOf({ except: ["holder-killed"] })).toEqual(titlesOf({}).slice(0, -1));
 });

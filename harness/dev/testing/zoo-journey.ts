@@ -7,12 +7,13 @@ import { filledIn } from "../../core/placeholder.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 
-const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables"] as const;
+const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables", "limits"] as const;
 
-/** Resolves to the new target file. Undefined: the first operation has no key, or the target has none. */
-export async function writeJourneyOf(path: string, folder: string): Promise<string | undefined> {
+/** `needsCall`: it prefers an operation that calls the processor. Resolves to the new target file. Undefined: it has no key. */
+export async function writeJourneyOf(path: string, folder: string, needsCall = false): Promise<string | undefined> {
   const file = parse(await readFile(path, "utf8"), { merge: true }) as TargetFile;
-  const [operation] = Object.values(file.operations ?? {});
+  const all = Object.values(file.operations ?? {});
+  const operation = all.find(({ downstream }) => needsCall && downstream) ?? all[0];
   if (operation === undefined || operation.once || operation.scheduled || operation.command) return undefined;
   const users = Object.values(file.callers ?? {}).slice(0, 2);
   const steps = (users.length > 0 ? users : [{ headers: {} }]).flatMap(({ headers }, user): SavedStep[] => {

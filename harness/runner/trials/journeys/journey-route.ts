@@ -15,7 +15,7 @@ export interface JourneyRoute {
   readonly isRefused: boolean;
   /** Left out if the target file names none. */
   readonly contract?: Contract | undefined;
-  readonly keyChecks: { play(route: JourneyRoute): Promise<void> };
+  readonly keyChecks: { play(route: JourneyRoute, which: { readonly withFaults: boolean }): Promise<void> };
 }
 
 /** `routes`: all that are tested. */

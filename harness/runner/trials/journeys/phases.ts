@@ -73,13 +73,7 @@ const DUPLICATES: readonly ListedPhase[] = [
     scenarios: ["same-key-other-route", "same-key-other-resource"],
     isBasic: true,
   },
-  // It follows `--only` itself.
-  {
-    title: "checks of the key",
-    play: (route) => route.keyChecks.play(route),
-    isBasic: true,
-    needsFirstEnvironment: true,
-  },
+  { title: "checks of the key", ...keyChecks(false) },
 ];
 
 const RACES: readonly ListedPhase[] = [
@@ -102,6 +96,7 @@ const ERRORS: readonly ListedPhase[] = [
       ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
     ],
   },
+  { title: "the key after an error", ...keyChecks(true) },
   {
     title: "lost responses",
     play: ({ run }) => tryLostResponse(run),
@@ -143,10 +138,20 @@ export function isDue({ scenarios }: ListedPhase, choice: ScenarioChoice | undef
 
 /** At most one sentence. */
 export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
-  const titles = (all: readonly ListedPhase[]): string => all.map(({ title }) => title).join(", ");
-  const [due, left] = [PHASES.filter((one) => isDue(one, choice)), PHASES.filter((one) => !isDue(one, choice))];
+  const titles = (all: readonly { title: string }[]): string => all.map(({ title }) => title).join(", ");
+  const left = PHASES.filter((one) => !isDue(one, choice));
+  const due = PHASES.filter((one) => one.scenarios && isDue(one, choice));
   if (left.length === 0) return [];
-  return [choice?.only ? `--only left out all trials but ${titles(due)}` : `--except left out ${titles(left)}`];
+  return [
+    choice?.only
+      ? `--only left out all trials but ${titles([{ title: "repeats" }, ...due])}`
+      : `--except left out ${titles(left)}`,
+  ];
+}
+
+/** They follow `--only` themselves. The history has their scenarios once, so one environment plays them. */
+function keyChecks(withFaults: boolean): Omit<ListedPhase, "title"> {
+  return { play: (route) => route.keyChecks.play(route, { withFaults }), isBasic: true, needsFirstEnvironment: true };
 }
 
 export const NOT_BEGUN = "the run ended before its first trial";

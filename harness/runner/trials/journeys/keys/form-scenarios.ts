@@ -15,6 +15,7 @@ type Pair = (key: string) => readonly [string, string];
 export const missingKey: KeyScenario = {
   id: "missing-key",
   exercises: "missing-key-is-rejected",
+  hasNoRepeat: true,
   isAlwaysShown: true,
   isPromised: ({ key }) => Array.isArray(key.missing),
   play: (route) => sentAlone(route, () => [{ key: null }]),
@@ -23,6 +24,7 @@ export const missingKey: KeyScenario = {
 export const malformedKey: KeyScenario = {
   id: "malformed-keys",
   exercises: "malformed-key-is-rejected",
+  hasNoRepeat: true,
   isPromised: ({ key }) => isDocumented(key.malformed),
   play: (route, contract) => sentAlone(route, (key) => malformedKeys(contract, `k-${key.slice(-8)}`)),
 };

@@ -8,7 +8,7 @@ import type { Stage } from "../../../stage.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { keyAt } from "../once-evidence.ts";
 import { malformedKey, missingKey, similarKeys, suffixedKeys } from "./form-scenarios.ts";
-import { acceptsFreshKey } from "./key-experiments.ts";
+import { acceptsFreshKey, replays } from "./key-experiments.ts";
 import { placeInWords } from "./key-place.ts";
 import type { KeyedRoute } from "./key-play.ts";
 import type { KeyScenario } from "./key-scenario.ts";
@@ -62,36 +62,37 @@ export class KeyChecks implements Disposable {
   }
 
   /** After a new recording, it goes on with the scenarios that the route lacks. */
-  async play(route: JourneyRoute): Promise<void> {
-    const { request, run, contract } = route;
-    const { key, onceBy } = request;
-    const isAtPlace = contract !== undefined && keyAt(request.request, contract.key) !== undefined;
-    if (this.#choice === undefined || key === undefined || !(isAtPlace || onceBy === "header" || onceBy === "field"))
-      return;
-    const known = this.#ofRoutes.get(request.route) ?? { name: request.name, checks: [] };
-    if (known.name !== request.name && known.notChecked === undefined) return;
-    const own = { name: request.name, checks: known.checks };
-    const keyed: KeyedRoute = { ...route, key, judgedIn: () => undefined };
-    const obstacle =
-      contract !== undefined && !isAtPlace
-        ? `the contract has its key in ${placeInWords(contract.key)}, and this request has not`
-        : await obstacleOf(keyed);
-    this.#ofRoutes.set(request.route, { ...own, ...(obstacle && { notChecked: obstacle }) });
-    if (obstacle !== undefined) return;
-    for (const scenario of SCENARIOS) {
+  async play(route: JourneyRoute, { withFaults }: { readonly withFaults: boolean }): Promise<void> {
+    const keyed = this.#choice && keyedRoute(route);
+    const checks = keyed && (await this.#checksOf(keyed));
+    if (keyed === undefined || checks === undefined) return;
+    const { contract, run } = keyed;
+    const lacksReplays = run.findings.hasFailedPlainRepeat && !(await replays(keyed));
+    for (const scenario of SCENARIOS.filter(({ injectsFault = false }) => injectsFault === withFaults)) {
       const { id } = scenario;
       const isPromised = contract !== undefined && scenario.isPromised(contract);
-      const isDue = isPromised || scenario.isAlwaysShown;
-      if (!isDue || !isChosen([id], this.#choice) || own.checks.some((one) => one.scenario === id)) continue;
-      const hasFailed = scenario.hasFailed?.(keyed) ?? false;
+      const isDue = (isPromised || scenario.isAlwaysShown) && isChosen([id], this.#choice);
+      if (!isDue || checks.some((one) => one.scenario === id)) continue;
+      const hasFailed = (lacksReplays && !scenario.hasNoRepeat) || (scenario.hasFailed?.(keyed) ?? false);
       const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);
       const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
       // An expired token would look like a refusal.
       if ("got" in seen && seen.got.includes("401")) await run.control();
-      own.checks.push({ scenario: id, ...seen });
+      checks.push({ scenario: id, ...seen });
       const reason = "notChecked" in seen ? seen.notChecked : hasFailed && "a trial of this kind has failed";
-      if (isPromised && reason) this.#skipped.set(id, `${request.route}: ${reason}`);
+      if (isPromised && reason) this.#skipped.set(id, `${route.request.route}: ${reason}`);
     }
+  }
+
+  /** Those so far. Undefined: it cannot get any, or another request stands for its route. */
+  async #checksOf(keyed: KeyedRoute): Promise<KeyCheck[] | undefined> {
+    const { name, route } = keyed.request;
+    const known = this.#ofRoutes.get(route);
+    if (known?.name === name) return known.notChecked === undefined ? known.checks : undefined;
+    if (known !== undefined && known.notChecked === undefined) return undefined;
+    const notChecked = await obstacleOf(keyed);
+    this.#ofRoutes.set(route, { name, checks: [], ...(notChecked && { notChecked }) });
+    return this.#checksOf(keyed);
   }
 
   /** Ends the scenarios in the history. */
@@ -121,10 +122,22 @@ export class KeyChecks implements Disposable {
   }
 }
 
+/** The id of an event counts as a key only if the contract says so. */
+function keyedRoute(route: JourneyRoute): KeyedRoute | undefined {
+  const { key, onceBy } = route.request;
+  const isKeyed = key !== undefined && (onceBy === "header" || onceBy === "field" || hasKeyOfContract(route));
+  return isKeyed ? { ...route, key, judgedIn: () => undefined } : undefined;
+}
+
+function hasKeyOfContract({ request, contract }: JourneyRoute): boolean {
+  return contract !== undefined && keyAt(request.request, contract.key) !== undefined;
+}
+
 async function obstacleOf(route: KeyedRoute): Promise<string | undefined> {
-  const { status } = route.request.response;
-  if (status >= 400) return `the test got ${status} there`;
-  if (route.run.findings.hasFailedPlainRepeat) return "its plain repeat has failed";
+  const { contract, request } = route;
+  if (contract !== undefined && !hasKeyOfContract(route))
+    return `it is not in ${placeInWords(contract.key)}, where the contract has it`;
+  if (request.response.status >= 400) return `the test got ${request.response.status} there`;
   if (await acceptsFreshKey(route)) return undefined;
   await route.run.control();
   return "the service refuses a copy with a new key, as it does if the key is signed";

@@ -14,7 +14,7 @@ import { type BodyField, bodyFieldsOf } from "../body-fields.ts";
 import { join } from "../journey-route.ts";
 import { effectAlone } from "../key-trials.ts";
 import { asOtherUsers, copyOf, withOtherFields } from "../variants.ts";
-import { type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
+import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
 /** Each costs a play. */
 const CANDIDATES_MAX = 4;
@@ -22,6 +22,11 @@ const INVALID_STATUSES = [400, 422];
 
 export async function acceptsFreshKey(route: KeyedRoute): Promise<boolean> {
   return (await alone(route, {})).reading === "success";
+}
+
+/** Does a retry get the first response? */
+export function replays(route: KeyedRoute): Promise<boolean> {
+  return playWithKey(unjudged(route), async (play) => isReplay(await play.send(), await play.send()));
 }
 
 /** The requests with one other value that are valid, and have another effect. */

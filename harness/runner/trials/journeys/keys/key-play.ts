@@ -182,7 +182,7 @@ export class KeyPlay {
   }
 }
 
-function isReplay({ outcome: one }: Got, { outcome: first }: Got): boolean {
+export function isReplay({ outcome: one }: Got, { outcome: first }: Got): boolean {
   const haveResponses = one.kind === "responded" && first.kind === "responded";
   return haveResponses && one.status === first.status && sameBody(one.body, first.body);
 }

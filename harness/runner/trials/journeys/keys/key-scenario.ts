@@ -11,6 +11,10 @@ export interface KeyScenario {
   readonly exercises?: InvariantId;
   /** It also runs without a promise, and the report says what the service does. */
   readonly isAlwaysShown?: true;
+  /** A fault may end a process and its sessions, so it waits for the tier of errors. */
+  readonly injectsFault?: true;
+  /** It sends no key twice, so it is judged even on a route whose repeat runs again. */
+  readonly hasNoRepeat?: true;
   isPromised(contract: Contract): boolean;
   /** A trial of the journey has shown harm in this situation. A broken promise would only be a second entry for it. */
   hasFailed?(route: KeyedRoute): boolean;

@@ -79,6 +79,7 @@ export const afterFailure: KeyScenario = {
   id: "failure-before-effect",
   exercises: "error-policy-is-kept",
   isAlwaysShown: true,
+  injectsFault: true,
   isPromised: ({ stored }) => isDocumented(stored.failedBeforeEffect),
   async play(route) {
     const at = await effectPoint(route.run);
