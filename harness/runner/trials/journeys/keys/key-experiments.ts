@@ -120,6 +120,14 @@ export async function effectPoint(run: RestoredRun): Promise<HandlerPoint | unde
   )[0];
 }
 
+/** The gate does not hear the calls to Idemproof's processor, so those may come before any point. */
+export async function mayCallFirst(run: RestoredRun, { kind }: HandlerPoint): Promise<boolean> {
+  const { points, trial } = await run.plays.of([run.name]);
+  const isUnheard =
+    trial.end.changes.some((one) => one.kind === "call") && points.every(({ at }) => at.kind !== "call");
+  return kind === "call" || isUnheard;
+}
+
 async function withOtherEffect(route: KeyedRoute, all: readonly FixedRequest[], most: number) {
   const found: FixedRequest[] = [];
   for (const one of all)

@@ -119,10 +119,10 @@ export class KeyPlay {
     return got && { ...got, hasWaited };
   }
 
-  /** The statement or the call at the point fails. Undefined: the point was not reached. */
+  /** The write at the point fails. Undefined: the point was not reached. */
   async sendFailing(at: HandlerPoint): Promise<Got | undefined> {
     const member = this.#member({ condition: "fails" });
-    const fault = { id: at.kind === "call" ? "call-failed" : "write-refused", at } as const;
+    const fault = { id: "write-refused", at } as const;
     const isReached = await failAt(this.#play, { do: "fail", member, fault });
     await this.#settle();
     return isReached ? this.#gotBy(member) : undefined;

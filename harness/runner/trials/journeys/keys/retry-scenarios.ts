@@ -5,7 +5,7 @@ import type { Seen } from "../../../../model/run/key-checks.ts";
 import { describe } from "../../../../model/target/operation.ts";
 import { internalHeader } from "../../../sending/attempt-headers.ts";
 import { bodyTextOf, changed, headersOf } from "../exact-request.ts";
-import { effectPoint, holdPoints, longPayload } from "./key-experiments.ts";
+import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
 import { type KeyedRoute, playWithKey, type Sent } from "./key-play.ts";
 import { gotAll, hasLostRace, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 
@@ -83,12 +83,14 @@ export const afterFailure: KeyScenario = {
   isPromised: ({ stored }) => isDocumented(stored.failedBeforeEffect),
   async play(route) {
     const at = await effectPoint(route.run);
-    if (at === undefined) return { notChecked: "no write or call before its response can be made to fail" };
+    if (at === undefined) return { notChecked: "no write before its response can be made to fail" };
+    if (await mayCallFirst(route.run, at))
+      return { notChecked: "its first effect is a call, which may have happened despite an error" };
     return playWithKey(route, async (play) => {
       const failed = await play.sendFailing(at);
       if (failed === undefined) return { notChecked: "the request did not reach the write that was to fail" };
       if (failed.reading === "success" || (failed.status > 0 && failed.status < 500))
-        return { notChecked: `the request got ${describe(failed.outcome)} although its ${at.kind} failed` };
+        return { notChecked: `the request got ${describe(failed.outcome)} although its write failed` };
       return { got: await play.sendAndTell({}) };
     });
   },
