@@ -1,0 +1,65 @@
+/** Does a library follow the IETF draft? `idemproof run --url --contract ietf-07` on its running server decides. */
+import { join } from "node:path";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { judge } from "../../judge/judge.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import { foundIn } from "../../report/failures/found.ts";
+import { idemproof } from "../testing/command.ts";
+import type { Library } from "./library.ts";
+import { startService } from "./plain/service.ts";
+
+export const DRAFT = "ietf-07";
+
+export interface DraftResult {
+  /** `partly`: it breaks only a SHOULD, or the way to write a key. */
+  readonly answer: "yes" | "partly" | "no" | "undecided" | "does not apply";
+  readonly deviations: readonly string[];
+  /** The number of attempts, by scenario. */
+  readonly played: Readonly<Record<string, number>>;
+}
+
+const BODY = { amount: 1999, currency: "usd", item: "book", reference: "${operation}" };
+/** Long enough that duplicates meet a request in flight, also where a library lets them wait a little. */
+const WORK_MS = 250;
+
+export async function draftResult(library: Library): Promise<DraftResult> {
+  if (library.isReceiver) return { answer: "does not apply", deviations: [], played: {} };
+  await using reaper = new Reaper();
+  const { urls } = await startService(library, reaper);
+  const directory = await reaper.makeDirectory("idemproof-draft-");
+  await idemproof([
+    ...["run", ...urls.flatMap((url) => ["--url", url]), "--contract", DRAFT],
+    ...["--request", "POST /orders", "--body", JSON.stringify(BODY), "--outcome", "/amount"],
+    ...["--header", "authorization: Bearer alice-token", "--header", `lab-work-ms: ${WORK_MS}`],
+    ...["--only", scenariosFor(library).join(), "--quick", "--no-minimise", "--seed", "1", "--report-dir", directory],
+  ]);
+  const judgement = judge(await readHistory(join(directory, "history.ndjson")), invariants);
+  // One example for each check.
+  const found = [...new Map(foundIn(judgement).map((one) => [one.invariant, one])).values()];
+  const deviations = [
+    ...keyDeviations(library, judgement.history.run?.contract.key.placement),
+    ...found.map(({ invariant, violation: { message, expected } }) => `${invariant}: ${message}; expected ${expected}`),
+  ];
+  const played = judgement.history.scenarios.filter(({ attemptCount }) => attemptCount > 0);
+  const passed = deviations.length > 0 ? "partly" : "yes";
+  return {
+    answer: judgement.result === "pass" ? passed : judgement.result === "fail" ? "no" : "undecided",
+    deviations: [...deviations, ...judgement.reasons],
+    played: Object.fromEntries(played.map(({ scenario, attemptCount }) => [scenario.id, attemptCount])),
+  };
+}
+
+/** The draft asks for a 400 only where the service requires a key. */
+function scenariosFor({ target }: Library): readonly string[] {
+  const always = ["retry-after-answer", "duplicates-at-once", "other-payload-after-completion"];
+  return target.contract.key.missing === "executes" ? always : [...always, "missing-key"];
+}
+
+function keyDeviations({ target }: Library, sent: object | undefined): readonly string[] {
+  const { placement } = target.contract.key;
+  if ("header" in placement && placement.header.toLowerCase() !== "idempotency-key")
+    return [`as set up here, it reads the header ${placement.header}, and ignores Idempotency-Key`];
+  const isQuoted = sent === undefined || ("quoted" in sent && sent.quoted === true);
+  return isQuoted ? [] : ["it refuses a key in quotes, so the run sent bare keys"];
+}

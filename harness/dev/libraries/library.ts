@@ -1,0 +1,44 @@
+/** A published library in targets/third-party, with what the table says about it before any run. */
+import { readdir } from "node:fs/promises";
+import { shippedTargets } from "../../api/target/targets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { readTarget } from "../../target-file/target-file.ts";
+
+export interface Library {
+  /** The name of its target, and of its page of evidence. */
+  readonly id: string;
+  /** The first package of `versions`, with its version. */
+  readonly title: string;
+  readonly language: string;
+  readonly store: "Redis" | "PostgreSQL";
+  /** It takes a message's id from the body, drops duplicates, and replays nothing. */
+  readonly isReceiver: boolean;
+  readonly target: Target;
+}
+
+/** By the file that pins the packages, in the order of the table. */
+const LANGUAGES = { "package.json": "JavaScript", "requirements.txt": "Python", "go.mod": "Go", "pom.xml": "Java" };
+
+export async function libraries(): Promise<readonly Library[]> {
+  const shipped = (await shippedTargets()).filter(({ kind }) => kind === "third-party");
+  const all = await Promise.all(shipped.map(({ id, path }) => libraryAt(id, path)));
+  return Object.values(LANGUAGES).flatMap((language) => all.filter((one) => one.language === language));
+}
+
+async function libraryAt(id: string, path: string): Promise<Library> {
+  const target = await readTarget(path);
+  const { versions = {}, start, deliveries } = target.file;
+  const files = await readdir(target.directory);
+  const language = Object.entries(LANGUAGES).find(([file]) => files.includes(file))?.[1];
+  const [named] = Object.entries(versions);
+  if (language === undefined || named === undefined)
+    throw new Error(`${id} needs \`versions\` in its target file, and one of ${Object.keys(LANGUAGES).join(", ")}`);
+  return {
+    id,
+    title: named.join(" ").replace("github.com/", ""),
+    language,
+    store: start?.env?.["REDIS_URL"] === undefined ? "PostgreSQL" : "Redis",
+    isReceiver: Object.keys(deliveries ?? {}).length > 0,
+    target,
+  };
+}

@@ -1,0 +1,24 @@
+/** The short text of a cell, in the table and above its evidence. */
+import type { Cell, Finding } from "./cell.ts";
+import type { DraftResult } from "./draft.ts";
+import type { Symptom } from "./vocabulary.ts";
+
+const WITHOUT_FINDINGS = { clean: "✅", undecided: "❔ undecided", "not-tested": "not tested" };
+const OF_DRAFT = { yes: "✅", partly: "⚠️ partly", no: "no", undecided: "❔ undecided", "does not apply": "not tested" };
+/** A library may choose not to compare payloads. */
+const CHOICES: readonly Symptom[] = ["replays", "executes"];
+
+export function cellMark({ state, findings }: Cell): string {
+  return state === "found" ? findings.map(findingMark).join("<br>") : WITHOUT_FINDINGS[state];
+}
+
+export function findingMark({ symptom, sightings, confirmations }: Finding): string {
+  const isDocumented = sightings.length > 0 && sightings.every((one) => one.isDocumented);
+  const sign = CHOICES.includes(symptom) ? "⚠️" : isDocumented ? "📄" : "❌";
+  const source = confirmations.length === 0 ? " (unconfirmed)" : sightings.length === 0 ? " (script only)" : "";
+  return `${sign} ${symptom}${source}`;
+}
+
+export function draftMark({ answer }: DraftResult): string {
+  return OF_DRAFT[answer];
+}

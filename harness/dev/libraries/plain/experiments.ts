@@ -1,0 +1,171 @@
+/** Each situation of the table, made by hand: requests, a kill, an ended session, and a count of rows. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { createClient } from "@redis/client";
+import type { Library } from "../library.ts";
+import type { Situation, Symptom } from "../vocabulary.ts";
+import type { Ledger, Moment } from "./ledger.ts";
+import { isFinal, isInProgress, isSuccess, Order, type Reply, wordsFor } from "./order.ts";
+import type { Service } from "./service.ts";
+
+export interface Experiment {
+  readonly situation: Situation;
+  readonly title: string;
+  readonly needs?: (library: Library) => boolean;
+  run(service: Service, ledger: Ledger): Promise<Seen>;
+}
+
+export interface Seen {
+  readonly steps: readonly string[];
+  readonly symptoms: readonly Symptom[];
+}
+
+type Fault = (service: Service, ledger: Ledger, session: number) => Promise<string>;
+
+/** Some libraries store a response after they have sent it. */
+const SETTLE_MS = 200;
+const RACES_MAX = 100;
+const RACE_CLIENTS = 12;
+/** Each client of a race sends again at once while the key is in progress. */
+const RACE_REQUESTS_MAX = 50;
+
+const replays = ({ isReceiver }: Library): boolean => !isReceiver;
+const usesRedis = ({ store }: Library): boolean => store === "Redis";
+
+const endSession: Fault = async (_service, ledger, session) => {
+  await ledger.endSession(session);
+  return "PostgreSQL ends that session";
+};
+
+const kill: Fault = async (service, ledger, session) => {
+  await service.kill();
+  await ledger.endSession(session);
+  return "SIGKILL ends the process, and it starts again";
+};
+
+const fillRedis: Fault = async (service, ledger) => {
+  await redis(service, "CONFIG", "SET", "maxmemory", "1");
+  await ledger.release();
+  await sleep(SETTLE_MS);
+  await redis(service, "CONFIG", "SET", "maxmemory", "0");
+  return `the insert commits, while Redis is out of memory for ${SETTLE_MS} ms`;
+};
+
+export const EXPERIMENTS: readonly Experiment[] = [
+  { situation: "retry", title: "A retry after the response", run: retryAfter(null) },
+  { situation: "at-once", title: `${RACE_CLIENTS} clients send one request`, run: race },
+  { situation: "payload", title: "The key comes again with another amount", needs: replays, run: otherPayload },
+  { situation: "user", title: "Bob sends Alice's request and key", needs: replays, run: otherUser },
+  { situation: "error", title: "The insert fails", run: interrupted("before the insert", endSession) },
+  { situation: "error", title: "An error after the commit", run: interrupted("after the commit", endSession) },
+  {
+    situation: "error",
+    title: "Redis refuses to store the response",
+    needs: usesRedis,
+    run: interrupted("before the insert", fillRedis),
+  },
+  { situation: "crash", title: "A crash before the insert", run: interrupted("before the insert", kill) },
+  { situation: "crash", title: "A crash after the commit", run: interrupted("after the commit", kill) },
+  { situation: "lost-keys", title: "Redis loses its keys", needs: usesRedis, run: retryAfter("FLUSHALL") },
+];
+
+function retryAfter(command: string | null): Experiment["run"] {
+  return async (service, ledger) => {
+    const order = await completedOrder(service);
+    if (command !== null) {
+      await redis(service, command);
+      order.steps.push(`Redis runs ${command}`);
+    }
+    await order.retry();
+    return outcomeOf(order, ledger);
+  };
+}
+
+async function race(service: Service, ledger: Ledger): Promise<Seen> {
+  for (let round = 1; ; round += 1) {
+    const order = new Order(service);
+    const client = async (replica: number): Promise<void> => {
+      for (let sent = 0; sent < RACE_REQUESTS_MAX; sent += 1) if (isFinal(await order.send({ replica }))) return;
+    };
+    await Promise.all(Array.from({ length: RACE_CLIENTS }, (_, replica) => client(replica)));
+    if (round < RACES_MAX && (await ledger.rowsOf(order.key)) === 1) continue;
+    const statuses = [...new Set(order.replies.map(wordsFor))].sort().join(", ");
+    order.steps.push(`round ${round} of at most ${RACES_MAX}, ${order.replies.length} requests: ${statuses}`);
+    await order.retry();
+    return outcomeOf(order, ledger);
+  }
+}
+
+async function otherPayload(service: Service, ledger: Ledger): Promise<Seen> {
+  const order = await completedOrder(service);
+  const second = await order.note("the same key with another amount", order.send({ replica: 1, amount: 2999 }));
+  const rows = await countRows(order, ledger);
+  return { steps: order.steps, symptoms: rows > 1 ? ["executes"] : isFirstResponse(order, second) ? ["replays"] : [] };
+}
+
+async function otherUser(service: Service, ledger: Ledger): Promise<Seen> {
+  const order = await completedOrder(service);
+  const second = await order.note("the same request from Bob", order.send({ replica: 1, user: "bob" }));
+  await countRows(order, ledger);
+  return { steps: order.steps, symptoms: isFirstResponse(order, second) ? ["leak"] : [] };
+}
+
+/** A client that has a success sends nothing more. */
+function interrupted(moment: Moment, fault: Fault): Experiment["run"] {
+  return async (service, ledger) => {
+    const order = new Order(service);
+    const sent: Promise<Reply>[] = [];
+    const session = await ledger.hold(order.key, moment, () => sent.push(order.note("the request", order.send())));
+    order.steps.push(`a request waits in PostgreSQL, ${moment}`);
+    // A receiver may acknowledge a duplicate before it knows how the first delivery ends.
+    if (service.library.isReceiver && moment === "before the insert")
+      sent.push(order.note("a duplicate", order.send({ replica: 1 })));
+    await sleep(SETTLE_MS);
+    // The fault comes before the replies that it causes.
+    const faultAt = order.steps.length;
+    order.steps.splice(faultAt, 0, await fault(service, ledger, session));
+    await Promise.all(sent);
+    await sleep(SETTLE_MS);
+    await service.revive();
+    if (!(service.library.isReceiver && order.replies.some(isSuccess))) await order.retry();
+    return outcomeOf(order, ledger);
+  };
+}
+
+async function completedOrder(service: Service): Promise<Order> {
+  const order = new Order(service);
+  const first = await order.note("the request", order.send());
+  if (!isSuccess(first)) throw new Error(`${service.library.id} responded to a new order with ${wordsFor(first)}`);
+  await sleep(SETTLE_MS);
+  return order;
+}
+
+async function outcomeOf(order: Order, ledger: Ledger): Promise<Seen> {
+  const rows = await countRows(order, ledger);
+  const last = order.replies.at(-1) ?? { status: 0, body: "" };
+  const isAcknowledged = order.replies.some(isSuccess);
+  const symptoms: Symptom[] = [];
+  if (rows > 1) symptoms.push("twice");
+  if (rows === 0 && isAcknowledged) symptoms.push("lost");
+  if (rows > 0 && isFinal(last) && !isSuccess(last)) symptoms.push("refused");
+  if (isInProgress(last)) symptoms.push("stuck");
+  if (last.status >= 500 && !isAcknowledged) symptoms.push("keeps failing");
+  return { steps: order.steps, symptoms };
+}
+
+async function countRows(order: Order, ledger: Ledger): Promise<number> {
+  const rows = await ledger.rowsOf(order.key);
+  order.steps.push(`rows in the table: ${rows}`);
+  return rows;
+}
+
+/** Each execution responds with a new receipt, so an equal body is a replay. */
+function isFirstResponse({ replies, steps }: Order, { body }: Reply): boolean {
+  const isSame = body === replies[0]?.body;
+  if (isSame) steps.push("both responses have the same body");
+  return isSame;
+}
+
+async function redis({ redisUrl }: Service, ...command: string[]): Promise<void> {
+  const client = await createClient({ url: redisUrl }).connect();
+  await client.sendCommand(command).finally(() => client.destroy());
+}

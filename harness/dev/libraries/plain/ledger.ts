@@ -1,0 +1,78 @@
+/** The table of effects. It counts rows, and makes an insert wait, with nothing but PostgreSQL's own features. */
+import { setTimeout as sleep } from "node:timers/promises";
+import pg from "pg";
+
+export type Moment = "before the insert" | "after the commit";
+
+const WAIT_MS = 10_000;
+const POLL_MS = 10;
+const LOCK = 1;
+
+/**
+ * An insert waits if its reference is in `held`. Before the insert, it waits for a lock. After the commit, it waits for
+ * a standby that does not exist: the row is then durable, and the service has not been told.
+ */
+const SETUP = [
+  "create table held (reference text, moment text)",
+  `create function hold() returns trigger language plpgsql as $$
+   begin
+     case (select moment from held where reference = new.reference)
+       when 'before the insert' then perform pg_advisory_xact_lock_shared(${LOCK});
+       when 'after the commit' then perform set_config('synchronous_commit', 'on', true);
+       else null;
+     end case;
+     return new;
+   end $$`,
+  "create trigger hold before insert on ledger for each row execute function hold()",
+  `select pg_advisory_lock(${LOCK})`,
+  "alter system set synchronous_commit = local",
+  "alter system set synchronous_standby_names = absent",
+  "select pg_reload_conf()",
+];
+
+export class Ledger implements AsyncDisposable {
+  readonly #client: pg.Client;
+
+  private constructor(client: pg.Client) {
+    this.#client = client;
+  }
+
+  static async open(url: string): Promise<Ledger> {
+    const client = new pg.Client(url);
+    await client.connect();
+    for (const statement of SETUP) await client.query(statement);
+    return new Ledger(client);
+  }
+
+  async rowsOf(reference: string): Promise<number> {
+    return (await this.#client.query("select from ledger where reference = $1", [reference])).rows.length;
+  }
+
+  /** Calls `send`, and returns the process id of the session whose insert then waits. Later inserts do not wait. */
+  async hold(reference: string, moment: Moment, send: () => void): Promise<number> {
+    await this.#client.query("insert into held values ($1, $2)", [reference, moment]);
+    send();
+    for (const end = Date.now() + WAIT_MS; Date.now() < end; await sleep(POLL_MS)) {
+      const { rows } = await this.#client.query<{ pid: number }>(
+        "select pid from pg_stat_activity where wait_event in ('advisory', 'SyncRep')",
+      );
+      if (rows[0] === undefined) continue;
+      await this.#client.query("delete from held");
+      return rows[0].pid;
+    }
+    throw new Error(`no insert waited ${moment} within ${WAIT_MS} ms`);
+  }
+
+  async endSession(pid: number): Promise<void> {
+    await this.#client.query("select pg_terminate_backend($1, $2)", [pid, WAIT_MS]);
+  }
+
+  /** Lets an insert go on that waits before it runs. */
+  async release(): Promise<void> {
+    await this.#client.query(`select pg_advisory_unlock(${LOCK}); select pg_advisory_lock(${LOCK})`);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#client.end();
+  }
+}

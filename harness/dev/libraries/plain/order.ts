@@ -1,0 +1,89 @@
+/** One order with one key, as a client sends it: plain HTTP requests, and a note of each step. */
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Service } from "./service.ts";
+
+export interface Reply {
+  /** 0: no response came. */
+  readonly status: number;
+  readonly body: string;
+}
+
+export interface Variation {
+  readonly replica?: number;
+  readonly amount?: number;
+  readonly user?: "alice" | "bob";
+}
+
+const TIMEOUT_MS = 10_000;
+const RETRY_MS = 250;
+/** Longer than the lease of 5 s that the targets set where a library has one. */
+const PATIENCE_MS = 7000;
+
+export class Order {
+  readonly key = randomUUID();
+  readonly replies: Reply[] = [];
+  readonly steps: string[] = [];
+  readonly #service: Service;
+
+  constructor(service: Service) {
+    this.#service = service;
+  }
+
+  async send({ replica = 0, amount = 1999, user = "alice" }: Variation = {}): Promise<Reply> {
+    const { urls, library } = this.#service;
+    const { placement } = library.target.contract.key;
+    const reply = await fetch(`${urls[replica % urls.length]}/orders`, {
+      method: "POST",
+      headers: {
+        "content-type": "application/json",
+        authorization: `Bearer ${user}-token`,
+        ...("header" in placement && { [placement.header]: this.key }),
+      },
+      body: JSON.stringify({ id: this.key, reference: this.key, amount, currency: "usd", item: "book" }),
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    })
+      .then(async (response) => ({ status: response.status, body: await response.text() }))
+      .catch(() => ({ status: 0, body: "" }));
+    this.replies.push(reply);
+    return reply;
+  }
+
+  /** Waits for the reply, and notes it. */
+  async note(what: string, sent: Promise<Reply>): Promise<Reply> {
+    const reply = await sent;
+    this.steps.push(`${what}: ${wordsFor(reply)}`);
+    return reply;
+  }
+
+  /** Retries until a response is final, or the patience ends. Returns the last reply. */
+  async retry(): Promise<Reply> {
+    const startedAt = Date.now();
+    for (let count = 1; ; count += 1) {
+      const reply = await this.send({ replica: count });
+      const seconds = Math.round((Date.now() - startedAt) / 1000);
+      if (isFinal(reply) || Date.now() - startedAt > PATIENCE_MS)
+        return this.note(
+          count === 1 ? "a retry" : `the last of ${count} retries in ${seconds} s`,
+          Promise.resolve(reply),
+        );
+      await sleep(RETRY_MS);
+    }
+  }
+}
+
+export function isSuccess({ status }: Reply): boolean {
+  return status >= 200 && status < 300;
+}
+
+export function isInProgress({ status }: Reply): boolean {
+  return status === 409 || status === 423;
+}
+
+export function isFinal(reply: Reply): boolean {
+  return reply.status !== 0 && reply.status < 500 && !isInProgress(reply);
+}
+
+export function wordsFor({ status }: Reply): string {
+  return status === 0 ? "no response" : String(status);
+}

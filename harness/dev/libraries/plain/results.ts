@@ -1,0 +1,24 @@
+/** Runs the experiments on one library. */
+import { Reaper } from "../../../environment/process/reaper.ts";
+import type { Library } from "../library.ts";
+import type { Situation } from "../vocabulary.ts";
+import { EXPERIMENTS, type Seen } from "./experiments.ts";
+import { Ledger } from "./ledger.ts";
+import { startService } from "./service.ts";
+
+export interface PlainResult extends Seen {
+  readonly situation: Situation;
+  readonly title: string;
+}
+
+/** Without `only`, it runs all situations. */
+export async function plainResults(library: Library, only?: Situation): Promise<readonly PlainResult[]> {
+  await using reaper = new Reaper();
+  const service = await startService(library, reaper);
+  await using ledger = await Ledger.open(service.databaseUrl);
+  const results: PlainResult[] = [];
+  for (const { situation, title, needs, run } of EXPERIMENTS)
+    if ((only ?? situation) === situation && (needs?.(library) ?? true))
+      results.push({ situation, title, ...(await run(service, ledger)) });
+  return results;
+}

@@ -1,0 +1,56 @@
+/** One row of the table. It reads the finished run of a library, and adds the plain script and the IETF draft. */
+import { existsSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { invariants } from "../../judge/invariants/list.ts";
+import { judge } from "../../judge/judge.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import { type Cell, cellOf } from "./cell.ts";
+import { type DraftResult, draftResult } from "./draft.ts";
+import type { Library } from "./library.ts";
+import { type PlainResult, plainResults } from "./plain/results.ts";
+import { playedIn, sightingsIn } from "./sightings.ts";
+import { SITUATION_IDS } from "./vocabulary.ts";
+
+export interface Row {
+  readonly library: Library;
+  readonly run: { readonly day: string; readonly seed: number; readonly attempts: number; readonly seconds: number };
+  readonly cells: readonly Cell[];
+  readonly draft: DraftResult;
+}
+
+interface Additions {
+  readonly plain: readonly PlainResult[];
+  readonly draft: DraftResult;
+}
+
+/** `directory` is the folder of the library's run. */
+export async function rowOf(library: Library, directory: string): Promise<Row> {
+  const history = await readHistory(join(directory, "history.ndjson"));
+  const judgement = judge(history, invariants);
+  if (history.run === null || history.ending !== "done" || judgement.reasons.length > 0)
+    throw new Error(`the run of ${library.id} is not reliable; run the command again. ${judgement.reasons.join("; ")}`);
+  const { runId, startedAt, seed } = history.run;
+  const { plain, draft } = await additionsTo(library, join(directory, `plain-${runId}.json`));
+  const observed = { sightings: sightingsIn(judgement), played: playedIn(judgement), plain };
+  return {
+    library,
+    run: {
+      day: startedAt.slice(0, 10),
+      seed,
+      attempts: history.attempts,
+      seconds: Math.round(history.durationMs / 1000),
+    },
+    cells: SITUATION_IDS.map((situation) => cellOf(situation, observed)),
+    draft,
+  };
+}
+
+/** They are kept as long as their run is. */
+async function additionsTo(library: Library, file: string): Promise<Additions> {
+  if (existsSync(file)) return JSON.parse(await readFile(file, "utf8")) as Additions;
+  console.error(`${library.id}: the plain script, and the IETF draft`);
+  const additions = { plain: await plainResults(library), draft: await draftResult(library) };
+  await writeFile(file, JSON.stringify(additions));
+  return additions;
+}

@@ -1,0 +1,105 @@
+/** What one run of a library saw in each situation: the symptoms with their steps, and the scenarios that were played. */
+import { isSuccess } from "../../judge/evidence/responses/responses.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import { sameBody } from "../../model/target/operation.ts";
+import { foundIn } from "../../report/failures/found.ts";
+import { situationOf } from "./situation-of.ts";
+import { stepsOf } from "./steps.ts";
+import type { Situation, Symptom } from "./vocabulary.ts";
+
+/** One key with one symptom. */
+export interface Sighting {
+  readonly situation: Situation;
+  readonly symptom: Symptom;
+  readonly scenario: string;
+  readonly key: string;
+  /** A limit or the contract of the target file covers it. */
+  readonly isDocumented: boolean;
+  readonly steps: readonly string[];
+}
+
+/** The attempts of one scenario in one situation. Only keys that were sent more than once count. */
+export interface Played {
+  readonly situation: Situation;
+  readonly scenario: string;
+  readonly attempts: number;
+  readonly isDecided: boolean;
+}
+
+const REFUSALS = ["refused-after-success", "refused-despite-effect", "effect-of-refused-request"];
+const OF_HARM = {
+  twice: "twice",
+  lost: "lost",
+  "wrong-answer": "wrong response",
+  stuck: "stuck",
+  "fails-for-good": "keeps failing",
+} as const;
+
+export function sightingsIn(judgement: Judgement): readonly Sighting[] {
+  const found = foundIn(judgement);
+  return judgement.history.scenarios.flatMap((history) => {
+    const harms = found.flatMap(({ scenario, violation, state }): readonly Sighting[] => {
+      const symptom = symptomOf(violation);
+      if (scenario !== history.scenario.id || symptom === null) return [];
+      const attempts = history.attempts.filter(({ attempt }) =>
+        violation.key === null ? violation.attempts.includes(attempt.id) : attempt.key === violation.key,
+      );
+      const steps = [...stepsOf(history, attempts, violation.attempts), `found: ${violation.actual}`];
+      const situation = situationOf(history, attempts, symptom);
+      return [{ situation, symptom, scenario, key: violation.key ?? "", isDocumented: state === "limit", steps }];
+    });
+    return [...harms, ...allowedReuses(history, harms)];
+  });
+}
+
+export function playedIn({ scenarios }: Judgement): readonly Played[] {
+  return scenarios.flatMap(({ history, result, abandoned }) => {
+    const counts = new Map<Situation, number>();
+    for (const attempts of repeatedKeys(history)) {
+      const situation = situationOf(history, attempts);
+      counts.set(situation, (counts.get(situation) ?? 0) + attempts.length);
+    }
+    const isDecided = result !== "inconclusive" && abandoned.length === 0;
+    return [...counts].map(([situation, attempts]) => ({
+      situation,
+      scenario: history.scenario.id,
+      attempts,
+      isDecided,
+    }));
+  });
+}
+
+function symptomOf({ harm, kind }: Violation): Symptom | null {
+  if (harm === undefined) return null;
+  if (harm === "wrong-answer" && kind === "foreign-response") return "leak";
+  return harm === "wrong-answer" && REFUSALS.includes(kind) ? "refused" : OF_HARM[harm];
+}
+
+/** A contract may allow that another payload or user gets the first response. A reader still needs to know it. */
+function allowedReuses(history: History, harms: readonly Sighting[]): readonly Sighting[] {
+  return repeatedKeys(history).flatMap((attempts): readonly Sighting[] => {
+    const [first, second] = attempts;
+    if (!first || !second || second.invokedAt < first.completedAt) return [];
+    if (!isSuccess(history, first) || !isSuccess(history, second)) return [];
+    const isReplay = sameBody(first.outcome.body, second.outcome.body);
+    const situation = situationOf(history, attempts);
+    const isOtherPayload = situation === "payload" && first.attempt.fingerprint !== second.attempt.fingerprint;
+    const isLeak = situation === "user" && first.attempt.caller !== second.attempt.caller && isReplay;
+    const key = first.attempt.key ?? "";
+    if ((!isOtherPayload && !isLeak) || harms.some((one) => one.key === key)) return [];
+    const symptom = isLeak ? "leak" : isReplay ? "replays" : "executes";
+    const steps = [...stepsOf(history, [first, second], []), `found: ${isReplay ? "equal" : "different"} bodies`];
+    return [{ situation, symptom, scenario: history.scenario.id, key, isDocumented: isLeak, steps }];
+  });
+}
+
+function repeatedKeys({ attempts }: History): readonly (readonly Recorded[])[] {
+  const byKey = new Map<string, Recorded[]>();
+  for (const one of attempts) {
+    const { key } = one.attempt;
+    if (key) byKey.set(key, [...(byKey.get(key) ?? []), one]);
+  }
+  return [...byKey.values()].filter(({ length }) => length > 1);
+}
