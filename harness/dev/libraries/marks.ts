@@ -12,8 +12,7 @@ export function cellMark({ state, findings }: Cell): string {
   return state === "found" ? findings.map(findingMark).join("<br>") : WITHOUT_FINDINGS[state];
 }
 
-export function findingMark({ symptom, sightings, confirmations }: Finding): string {
-  const isDocumented = sightings.length > 0 && sightings.every((one) => one.isDocumented);
+export function findingMark({ symptom, isDocumented, sightings, confirmations }: Finding): string {
   const sign = CHOICES.includes(symptom) ? "⚠️" : isDocumented ? "📄" : "❌";
   const source = confirmations.length === 0 ? " (unconfirmed)" : sightings.length === 0 ? " (script only)" : "";
   return `${sign} ${symptom}${source}`;

@@ -41,7 +41,7 @@ export async function rowOf(library: Library, directory: string): Promise<Row> {
       attempts: history.attempts,
       seconds: Math.round(history.durationMs / 1000),
     },
-    cells: SITUATION_IDS.map((situation) => cellOf(situation, observed)),
+    cells: SITUATION_IDS.map((situation) => cellOf(library.target, situation, observed)),
     draft,
   };
 }

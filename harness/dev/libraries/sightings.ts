@@ -5,7 +5,7 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import { foundIn } from "../../report/failures/found.ts";
-import { situationOf } from "./situation-of.ts";
+import { isInTable, situationOf } from "./situation-of.ts";
 import { stepsOf } from "./steps.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";
 
@@ -15,8 +15,6 @@ export interface Sighting {
   readonly symptom: Symptom;
   readonly scenario: string;
   readonly key: string;
-  /** A limit or the contract of the target file covers it. */
-  readonly isDocumented: boolean;
   readonly steps: readonly string[];
 }
 
@@ -39,8 +37,8 @@ const OF_HARM = {
 
 export function sightingsIn(judgement: Judgement): readonly Sighting[] {
   const found = foundIn(judgement);
-  return judgement.history.scenarios.flatMap((history) => {
-    const harms = found.flatMap(({ scenario, violation, state }): readonly Sighting[] => {
+  return judgement.history.scenarios.filter(isInTable).flatMap((history) => {
+    const harms = found.flatMap(({ scenario, violation }): readonly Sighting[] => {
       const symptom = symptomOf(violation);
       if (scenario !== history.scenario.id || symptom === null) return [];
       const attempts = history.attempts.filter(({ attempt }) =>
@@ -48,7 +46,7 @@ export function sightingsIn(judgement: Judgement): readonly Sighting[] {
       );
       const steps = [...stepsOf(history, attempts, violation.attempts), `found: ${violation.actual}`];
       const situation = situationOf(history, attempts, symptom);
-      return [{ situation, symptom, scenario, key: violation.key ?? "", isDocumented: state === "limit", steps }];
+      return [{ situation, symptom, scenario, key: violation.key ?? "", steps }];
     });
     return [...harms, ...allowedReuses(history, harms)];
   });
@@ -56,6 +54,7 @@ export function sightingsIn(judgement: Judgement): readonly Sighting[] {
 
 export function playedIn({ scenarios }: Judgement): readonly Played[] {
   return scenarios.flatMap(({ history, result, abandoned }) => {
+    if (!isInTable(history)) return [];
     const counts = new Map<Situation, number>();
     for (const attempts of repeatedKeys(history)) {
       const situation = situationOf(history, attempts);
@@ -91,7 +90,7 @@ function allowedReuses(history: History, harms: readonly Sighting[]): readonly S
     if ((!isOtherPayload && !isLeak) || harms.some((one) => one.key === key)) return [];
     const symptom = isLeak ? "leak" : isReplay ? "replays" : "executes";
     const steps = [...stepsOf(history, [first, second], []), `found: ${isReplay ? "equal" : "different"} bodies`];
-    return [{ situation, symptom, scenario: history.scenario.id, key, isDocumented: isLeak, steps }];
+    return [{ situation, symptom, scenario: history.scenario.id, key, steps }];
   });
 }
 

@@ -13,6 +13,11 @@ const OF_SCENARIO: Readonly<Record<string, Situation>> = {
   "orders-of-two-callers": "user",
 };
 
+/** A clock that is a day ahead is a situation of its own, which the table leaves out. */
+export function isInTable({ scenario }: History): boolean {
+  return scenario.id !== "skewed-clock";
+}
+
 /** A handler that hangs or is delayed looks frozen to the library. */
 const FREEZES = ["hang", "delay"];
 
@@ -29,6 +34,9 @@ export function situationOf(history: History, attempts: readonly Recorded[], sym
   if (faultsOf(history, attempts).some(({ fault, operation }) => FREEZES.includes(fault) && operation !== null))
     return "crash";
   const [own] = situationsOf(history, violation(attempts, NO_PROOF));
+  // To the service, a crash of its database is an error.
+  if (own === "after-restart" && faultsOf(history, attempts).some(({ fault }) => fault === "database-crash"))
+    return "error";
   if (own === "after-crash" || own === "after-restart") return "crash";
   if (own === "after-failure") return "error";
   const ofScenario = OF_ANY_RETRY.includes(symptom) ? undefined : OF_SCENARIO[history.scenario.id];

@@ -4,13 +4,15 @@ import { createClient } from "@redis/client";
 import type { Library } from "../library.ts";
 import type { Situation, Symptom } from "../vocabulary.ts";
 import type { Ledger, Moment } from "./ledger.ts";
-import { isFinal, isInProgress, isSuccess, Order, type Reply, wordsFor } from "./order.ts";
+import { isFinal, isInProgress, isSuccess, Order, type Reply, TIMEOUT_MS, wordsFor } from "./order.ts";
 import type { Service } from "./service.ts";
 
 export interface Experiment {
   readonly situation: Situation;
   readonly title: string;
   readonly needs?: (library: Library) => boolean;
+  /** It needs a rare chain of events. What it sees is in the table only if the run saw it too. */
+  readonly onlyConfirms?: true;
   run(service: Service, ledger: Ledger): Promise<Seen>;
 }
 
@@ -30,6 +32,8 @@ const RACE_REQUESTS_MAX = 50;
 
 const replays = ({ isReceiver }: Library): boolean => !isReceiver;
 const usesRedis = ({ store }: Library): boolean => store === "Redis";
+const hasLeaseInDatabase = (library: Library): boolean =>
+  !usesRedis(library) && typeof library.target.contract.leaseMs === "number" && replays(library);
 
 const endSession: Fault = async (_service, ledger, session) => {
   await ledger.endSession(session);
@@ -37,7 +41,7 @@ const endSession: Fault = async (_service, ledger, session) => {
 };
 
 const kill: Fault = async (service, ledger, session) => {
-  await service.kill();
+  await service.signal("SIGKILL");
   await ledger.endSession(session);
   return "SIGKILL ends the process, and it starts again";
 };
@@ -55,6 +59,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
   { situation: "at-once", title: `${RACE_CLIENTS} clients send one request`, run: race },
   { situation: "payload", title: "The key comes again with another amount", needs: replays, run: otherPayload },
   { situation: "user", title: "Bob sends Alice's request and key", needs: replays, run: otherUser },
+  { situation: "error", title: "The handler responds with 503 once", needs: replays, run: failedOnce },
   { situation: "error", title: "The insert fails", run: interrupted("before the insert", endSession) },
   { situation: "error", title: "An error after the commit", run: interrupted("after the commit", endSession) },
   {
@@ -63,6 +68,14 @@ export const EXPERIMENTS: readonly Experiment[] = [
     needs: usesRedis,
     run: interrupted("before the insert", fillRedis),
   },
+  {
+    situation: "error",
+    title: "Another payload follows an error after the commit",
+    needs: replays,
+    onlyConfirms: true,
+    run: otherPayloadAfterError,
+  },
+  { situation: "crash", title: "A freeze while the key is claimed", needs: hasLeaseInDatabase, run: frozenClaim },
   { situation: "crash", title: "A crash before the insert", run: interrupted("before the insert", kill) },
   { situation: "crash", title: "A crash after the commit", run: interrupted("after the commit", kill) },
   { situation: "lost-keys", title: "Redis loses its keys", needs: usesRedis, run: retryAfter("FLUSHALL") },
@@ -107,6 +120,41 @@ async function otherUser(service: Service, ledger: Ledger): Promise<Seen> {
   const second = await order.note("the same request from Bob", order.send({ replica: 1, user: "bob" }));
   await countRows(order, ledger);
   return { steps: order.steps, symptoms: isFirstResponse(order, second) ? ["leak"] : [] };
+}
+
+async function failedOnce(service: Service, ledger: Ledger): Promise<Seen> {
+  const order = new Order(service);
+  await order.note("the request", order.send({ fails: true }));
+  await order.retry();
+  return outcomeOf(order, ledger);
+}
+
+async function otherPayloadAfterError(service: Service, ledger: Ledger): Promise<Seen> {
+  const order = new Order(service);
+  const sent: Promise<Reply>[] = [];
+  await ledger.endSession(await ledger.hold(order.key, "after the commit", () => sent.push(order.send())));
+  for (const first of sent) await order.note("the request, whose session ends after the commit", first);
+  await sleep(SETTLE_MS);
+  await order.note("the same key with another amount", order.send({ amount: 2999 }));
+  await sleep(SETTLE_MS);
+  const retry = await order.note("a retry of the first request", order.send());
+  await countRows(order, ledger);
+  return { steps: order.steps, symptoms: isFinal(retry) && !isSuccess(retry) ? ["refused"] : [] };
+}
+
+async function frozenClaim(service: Service, ledger: Ledger): Promise<Seen> {
+  const order = new Order(service);
+  const sent: Promise<Reply>[] = [];
+  await ledger.holdFirstWrite(
+    () => sent.push(order.send()),
+    () => service.signal("SIGSTOP"),
+  );
+  order.steps.push("SIGSTOP freezes the process while the request's first write runs");
+  const retry = await order.note("a retry at the other replica", order.send({ replica: 1 }));
+  await service.signal("SIGCONT");
+  await Promise.all(sent);
+  if (retry.status === 0) order.steps.push(`it waited for ${TIMEOUT_MS / 1000} s, which is longer than the lease`);
+  return { steps: order.steps, symptoms: retry.status === 0 ? ["stuck"] : [] };
 }
 
 /** A client that has a success sends nothing more. */

@@ -52,15 +52,32 @@ export class Ledger implements AsyncDisposable {
   async hold(reference: string, moment: Moment, send: () => void): Promise<number> {
     await this.#client.query("insert into held values ($1, $2)", [reference, moment]);
     send();
+    const pid = await this.#waitingSession();
+    await this.#client.query("delete from held");
+    return pid;
+  }
+
+  /** Calls `send`, and then `meanwhile` while the request's first write to any table waits. */
+  async holdFirstWrite(send: () => void, meanwhile: () => Promise<void>): Promise<void> {
+    const { rows } = await this.#client.query<{ names: string }>(
+      "select string_agg(quote_ident(tablename), ', ') as names from pg_tables where schemaname = 'public'",
+    );
+    await this.#client.query(`begin; lock ${rows[0]?.names} in share mode`);
+    send();
+    await this.#waitingSession();
+    await meanwhile();
+    await this.#client.query("commit");
+  }
+
+  async #waitingSession(): Promise<number> {
     for (const end = Date.now() + WAIT_MS; Date.now() < end; await sleep(POLL_MS)) {
+      await this.#client.query("select pg_stat_clear_snapshot()");
       const { rows } = await this.#client.query<{ pid: number }>(
-        "select pid from pg_stat_activity where wait_event in ('advisory', 'SyncRep')",
+        "select pid from pg_stat_activity where wait_event in ('advisory', 'SyncRep', 'relation')",
       );
-      if (rows[0] === undefined) continue;
-      await this.#client.query("delete from held");
-      return rows[0].pid;
+      if (rows[0] !== undefined) return rows[0].pid;
     }
-    throw new Error(`no insert waited ${moment} within ${WAIT_MS} ms`);
+    throw new Error(`no write of the service waited within ${WAIT_MS} ms`);
   }
 
   async endSession(pid: number): Promise<void> {

@@ -13,9 +13,11 @@ export interface Variation {
   readonly replica?: number;
   readonly amount?: number;
   readonly user?: "alice" | "bob";
+  /** The handler responds with 503, before any effect. */
+  readonly fails?: boolean;
 }
 
-const TIMEOUT_MS = 10_000;
+export const TIMEOUT_MS = 10_000;
 const RETRY_MS = 250;
 /** Longer than the lease of 5 s that the targets set where a library has one. */
 const PATIENCE_MS = 7000;
@@ -30,7 +32,7 @@ export class Order {
     this.#service = service;
   }
 
-  async send({ replica = 0, amount = 1999, user = "alice" }: Variation = {}): Promise<Reply> {
+  async send({ replica = 0, amount = 1999, user = "alice", fails }: Variation = {}): Promise<Reply> {
     const { urls, library } = this.#service;
     const { placement } = library.target.contract.key;
     const reply = await fetch(`${urls[replica % urls.length]}/orders`, {
@@ -38,6 +40,7 @@ export class Order {
       headers: {
         "content-type": "application/json",
         authorization: `Bearer ${user}-token`,
+        ...(fails && { "lab-fail": "before-effect" }),
         ...("header" in placement && { [placement.header]: this.key }),
       },
       body: JSON.stringify({ id: this.key, reference: this.key, amount, currency: "usd", item: "book" }),

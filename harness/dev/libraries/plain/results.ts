@@ -9,6 +9,7 @@ import { startService } from "./service.ts";
 export interface PlainResult extends Seen {
   readonly situation: Situation;
   readonly title: string;
+  readonly onlyConfirms: boolean;
 }
 
 /** Without `only`, it runs all situations. */
@@ -17,8 +18,8 @@ export async function plainResults(library: Library, only?: Situation): Promise<
   const service = await startService(library, reaper);
   await using ledger = await Ledger.open(service.databaseUrl);
   const results: PlainResult[] = [];
-  for (const { situation, title, needs, run } of EXPERIMENTS)
+  for (const { situation, title, needs, run, onlyConfirms = false } of EXPERIMENTS)
     if ((only ?? situation) === situation && (needs?.(library) ?? true))
-      results.push({ situation, title, ...(await run(service, ledger)) });
+      results.push({ situation, title, onlyConfirms, ...(await run(service, ledger)) });
   return results;
 }

@@ -12,8 +12,8 @@ export interface Service {
   readonly urls: readonly string[];
   readonly databaseUrl: string;
   readonly redisUrl: string;
-  /** Sends SIGKILL to the first replica. */
-  kill(): Promise<void>;
+  /** Sends a signal to the first replica. After SIGKILL, it waits for the end. */
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void>;
   /** Starts each replica that is not running, and waits until all are ready. */
   revive(): Promise<void>;
 }
@@ -55,13 +55,13 @@ export async function startService(library: Library, reaper: Reaper): Promise<Se
       await untilReady(port, log);
     }
   };
-  const kill = async (): Promise<void> => {
+  const signal: Service["signal"] = async (name) => {
     const [first] = replicas.values();
-    await first?.signal("SIGKILL");
-    await first?.exited;
+    await first?.signal(name);
+    if (name === "SIGKILL") await first?.exited;
   };
   await revive();
-  return { library, urls: ports.map((port) => `http://127.0.0.1:${port}`), databaseUrl, redisUrl, kill, revive };
+  return { library, urls: ports.map((port) => `http://127.0.0.1:${port}`), databaseUrl, redisUrl, signal, revive };
 }
 
 async function untilReady(port: number, log: string): Promise<void> {
