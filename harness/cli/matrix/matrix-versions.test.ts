@@ -16,16 +16,16 @@ const PINS: Readonly<Record<string, (name: string, version: string) => string>> 
 const libraries = (await shippedTargets()).filter(({ kind }) => kind === "third-party");
 
 test.each(libraries)(
-  "$id installs the versions that its target file and the published matrix name",
-  async ({ path }) => {
+  "$id installs the versions that its target file and its published evidence name",
+  async ({ id, path }) => {
     const versions = Object.entries((await readTarget(path)).file.versions ?? {});
     const manifest = (await readdir(dirname(path))).find((name) => name in PINS) ?? "";
     const pinned = (await readFile(join(dirname(path), manifest), "utf8")).replace(/\s+/g, " ");
-    const page = await readFile(join(PROJECT, "reports", "matrix", "matrix.md"), "utf8");
+    const page = await readFile(join(PROJECT, "reports", "matrix", "evidence", `${id}.md`), "utf8");
     expect(versions).not.toEqual([]);
     for (const [name, version] of versions) {
       expect(pinned).toContain(PINS[manifest]?.(name, version));
-      expect(page).toContain(`${name} ${version}`);
+      expect(page).toContain(`\`${name}\` ${version}`);
     }
   },
 );

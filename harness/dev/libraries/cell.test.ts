@@ -59,3 +59,8 @@ test("the harm of every retry is left out of another cell, unless that cell woul
   const stuck = { sightings: [...sightings, ofRun("crash", "stuck")], plain: [...plain, ofScript("crash", "stuck")] };
   expect(markOf("crash", stuck)).toBe("❌ stuck");
 });
+
+test("a library that refuses every retry gets no pass for refusing another user", () => {
+  const ofUser = [{ situation: "user", scenario: "one", attempts: 2, isDecided: true }] as const;
+  expect(markOf("user", { played: ofUser, plain: [ofScript("retry", "refused")] })).toBe("❔ undecided");
+});

@@ -13,7 +13,7 @@ export interface Observed {
 
 export interface Cell {
   readonly situation: Situation;
-  readonly state: "found" | "clean" | "undecided" | "not-tested";
+  readonly state: "found" | "clean" | "undecided" | "masked" | "not-tested";
   /** The worst first. */
   readonly findings: readonly Finding[];
   readonly played: readonly Played[];
@@ -44,7 +44,10 @@ export function cellOf(target: Target, situation: Situation, observed: Observed)
   // What every plain retry suffers says nothing new about another situation, unless the cell would look clean.
   const own = all.filter(({ symptom }) => situation === "retry" || !isOfEveryRetry(symptom, observed));
   const findings = own.length > 0 ? own : all;
-  return { situation, state: findings.length > 0 ? "found" : stateWithoutFindings(played), findings, played, plain };
+  // A library that refuses every retry also refuses another payload or user, without comparing anything.
+  const isMasked = (situation === "payload" || situation === "user") && isOfEveryRetry("refused", observed);
+  const state = findings.length > 0 ? "found" : isMasked ? "masked" : stateWithoutFindings(played);
+  return { situation, state, findings, played, plain };
 }
 
 function isOfEveryRetry(symptom: Symptom, { plain }: Observed): boolean {

@@ -34,6 +34,7 @@ export function evidencePage(row: Row): string {
     ...limits.map(({ says, source }) => `The library documents: "${escaped(says)}" (${source}).`),
     ...cells.flatMap((cell) => cellParagraphs(row, cell)),
     ...draftParagraphs(row),
+    ...outsideParagraphs(row),
   ];
   return `${paragraphs.join("\n\n")}\n`;
 }
@@ -42,13 +43,14 @@ function cellParagraphs(row: Row, cell: Cell): readonly string[] {
   const heading = `## ${capitalised(SITUATIONS[cell.situation])}`;
   if (cell.state === "not-tested") return [heading, `Not tested. ${whyNotTested(row.library, cell)}`];
   const plainCommand = commandBlock(`npm run -s libraries:confirm -- ${row.library.id} ${cell.situation}`);
-  const plain = ["The plain script saw this:", ...cell.plain.map(plainList), plainCommand];
+  const plain = ["The plain script saw this:", cell.plain.map(plainLine).join("\n"), plainCommand];
   if (cell.state === "found")
     return [heading, ...cell.findings.flatMap((finding) => findingParagraphs(row, finding)), ...plain];
   const [decided, open] = [cell.played.filter((one) => one.isDecided), cell.played.filter((one) => !one.isDecided)];
   return [
     heading,
     `${cellMark(cell)} The run saw no harm. Attempts in each scenario: ${attemptsText(decided) || "none"}.`,
+    ...(cell.state === "masked" ? ["That proves little, because the library refuses every retry."] : []),
     ...(open.length > 0 ? [`These scenarios were inconclusive, and do not count: ${attemptsText(open)}.`] : []),
     runCommand(
       row,
@@ -73,7 +75,7 @@ function findingParagraphs(row: Row, finding: Finding): readonly string[] {
   if (example === undefined) return [`${lead} The run did not report it.`];
   const counts = ranked.map(([scenario, { size }]) => `\`${scenario}\` ${size}`).join(", ");
   return [
-    `${lead} Keys in each scenario: ${counts}. One of the first scenario:`,
+    `${lead} Keys in each scenario: ${counts}. One key of \`${example.scenario}\`:`,
     example.steps.map((step) => `- ${shortened(step)}`).join("\n"),
     runCommand(row, [example.scenario]),
   ];
@@ -91,7 +93,17 @@ function draftParagraphs({ library, draft }: Row): readonly string[] {
   ];
 }
 
-function plainList({ title, steps, symptoms }: PlainResult): string {
+function outsideParagraphs(row: Row): readonly string[] {
+  if (row.outside.size === 0) return [];
+  return [
+    "## Outside the table",
+    "The run also saw harm in these scenarios. They have no column, and the plain script does not try them.",
+    [...row.outside].map(([scenario, symptoms]) => `- \`${scenario}\`: ${symptoms.join(", ")}`).join("\n"),
+    runCommand(row, [...row.outside.keys()]),
+  ];
+}
+
+function plainLine({ title, steps, symptoms }: PlainResult): string {
   return `- ${title}: **${symptoms.join(", ") || "no harm"}**. ${capitalised(steps.join(" → "))}`;
 }
 

@@ -3,7 +3,7 @@ import type { Cell, Finding } from "./cell.ts";
 import type { DraftResult } from "./draft.ts";
 import type { Symptom } from "./vocabulary.ts";
 
-const WITHOUT_FINDINGS = { clean: "✅", undecided: "❔ undecided", "not-tested": "not tested" };
+const WITHOUT_FINDINGS = { clean: "✅", undecided: "❔ undecided", masked: "❔ undecided", "not-tested": "not tested" };
 const OF_DRAFT = { yes: "✅", partly: "⚠️ partly", no: "no", undecided: "❔ undecided", "does not apply": "not tested" };
 /** A library may choose not to compare payloads. */
 const CHOICES: readonly Symptom[] = ["replays", "executes"];

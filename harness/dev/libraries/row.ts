@@ -9,13 +9,15 @@ import { type Cell, cellOf } from "./cell.ts";
 import { type DraftResult, draftResult } from "./draft.ts";
 import type { Library } from "./library.ts";
 import { type PlainResult, plainResults } from "./plain/results.ts";
-import { playedIn, sightingsIn } from "./sightings.ts";
-import { SITUATION_IDS } from "./vocabulary.ts";
+import { outsideSymptomsIn, playedIn, sightingsIn } from "./sightings.ts";
+import { SITUATION_IDS, type Symptom } from "./vocabulary.ts";
 
 export interface Row {
   readonly library: Library;
   readonly run: { readonly day: string; readonly seed: number; readonly attempts: number; readonly seconds: number };
   readonly cells: readonly Cell[];
+  /** By scenario: what the run saw in situations that have no column. */
+  readonly outside: ReadonlyMap<string, readonly Symptom[]>;
   readonly draft: DraftResult;
 }
 
@@ -42,6 +44,7 @@ export async function rowOf(library: Library, directory: string): Promise<Row> {
       seconds: Math.round(history.durationMs / 1000),
     },
     cells: SITUATION_IDS.map((situation) => cellOf(library.target, situation, observed)),
+    outside: outsideSymptomsIn(judgement),
     draft,
   };
 }

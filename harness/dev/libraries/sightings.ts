@@ -1,5 +1,5 @@
 /** What one run of a library saw in each situation: the symptoms with their steps, and the scenarios that were played. */
-import { isSuccess } from "../../judge/evidence/responses/responses.ts";
+import { isConflict, isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -39,17 +39,29 @@ export function sightingsIn(judgement: Judgement): readonly Sighting[] {
   const found = foundIn(judgement);
   return judgement.history.scenarios.filter(isInTable).flatMap((history) => {
     const harms = found.flatMap(({ scenario, violation }): readonly Sighting[] => {
-      const symptom = symptomOf(violation);
-      if (scenario !== history.scenario.id || symptom === null) return [];
+      const named = symptomOf(violation);
+      if (scenario !== history.scenario.id || named === null) return [];
       const attempts = history.attempts.filter(({ attempt }) =>
         violation.key === null ? violation.attempts.includes(attempt.id) : attempt.key === violation.key,
       );
+      const symptom = named === "keeps failing" && isMostlyInProgress(history, attempts) ? "stuck" : named;
       const steps = [...stepsOf(history, attempts, violation.attempts), `found: ${violation.actual}`];
       const situation = situationOf(history, attempts, symptom);
       return [{ situation, symptom, scenario, key: violation.key ?? "", steps }];
     });
     return [...harms, ...allowedReuses(history, harms)];
   });
+}
+
+/** The symptoms of each scenario that has no column, if it has any. */
+export function outsideSymptomsIn(judgement: Judgement): ReadonlyMap<string, readonly Symptom[]> {
+  const found = foundIn(judgement);
+  const outside = judgement.history.scenarios.filter((history) => !isInTable(history));
+  const symptomsOf = (id: string): readonly Symptom[] => [
+    ...new Set(found.flatMap(({ scenario, violation }) => (scenario === id && symptomOf(violation)) || [])),
+  ];
+  const pairs = outside.map(({ scenario: { id } }) => [id, symptomsOf(id)] as const);
+  return new Map(pairs.filter(([, symptoms]) => symptoms.length > 0));
 }
 
 export function playedIn({ scenarios }: Judgement): readonly Played[] {
@@ -74,6 +86,11 @@ function symptomOf({ harm, kind }: Violation): Symptom | null {
   if (harm === undefined) return null;
   if (harm === "wrong-answer" && kind === "foreign-response") return "leak";
   return harm === "wrong-answer" && REFUSALS.includes(kind) ? "refused" : OF_HARM[harm];
+}
+
+/** The judge names the harm of a key without a final response by its last retry, which may have met a passing error. */
+function isMostlyInProgress({ contract }: History, attempts: readonly Recorded[]): boolean {
+  return attempts.filter((one) => isConflict(contract, one)).length > attempts.length / 2;
 }
 
 /** A contract may allow that another payload or user gets the first response. A reader still needs to know it. */

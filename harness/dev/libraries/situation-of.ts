@@ -1,7 +1,9 @@
 /** Sorts what happened to one key into a column of the table, by the faults that hit it and by its scenario. */
+import { isServerError, isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { situationsOf } from "../../judge/evidence/situation.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { type Proof, violation } from "../../model/run/invariant.ts";
+import { sameBody } from "../../model/target/operation.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";
 
 const OF_SCENARIO: Readonly<Record<string, Situation>> = {
@@ -13,9 +15,11 @@ const OF_SCENARIO: Readonly<Record<string, Situation>> = {
   "orders-of-two-callers": "user",
 };
 
-/** A clock that is a day ahead is a situation of its own, which the table leaves out. */
+/** A wrong clock and keys that resemble each other are situations of their own, which have no column. */
+const OUTSIDE = ["skewed-clock", "keys-with-suffixes", "look-alike-keys"];
+
 export function isInTable({ scenario }: History): boolean {
-  return scenario.id !== "skewed-clock";
+  return !OUTSIDE.includes(scenario.id);
 }
 
 /** A handler that hangs or is delayed looks frozen to the library. */
@@ -31,12 +35,12 @@ export function situationOf(history: History, attempts: readonly Recorded[], sym
   // A client may still be retrying when a later scenario makes Redis lose its keys.
   const faults = symptom === "twice" ? [...history.faults, ...history.otherFaults] : history.faults;
   if (faults.some((one) => one.fault.startsWith("store-") && isDuring(one, attempts))) return "lost-keys";
-  if (faultsOf(history, attempts).some(({ fault, operation }) => FREEZES.includes(fault) && operation !== null))
-    return "crash";
+  const aimed = faultsOf(history, attempts);
+  if (symptom === "twice" && isOnlyRace(history, attempts, aimed)) return "at-once";
+  if (aimed.some(({ fault, operation }) => FREEZES.includes(fault) && operation !== null)) return "crash";
   const [own] = situationsOf(history, violation(attempts, NO_PROOF));
   // To the service, a crash of its database is an error.
-  if (own === "after-restart" && faultsOf(history, attempts).some(({ fault }) => fault === "database-crash"))
-    return "error";
+  if (own === "after-restart" && aimed.some(({ fault }) => fault === "database-crash")) return "error";
   if (own === "after-crash" || own === "after-restart") return "crash";
   if (own === "after-failure") return "error";
   const ofScenario = OF_ANY_RETRY.includes(symptom) ? undefined : OF_SCENARIO[history.scenario.id];
@@ -49,6 +53,19 @@ export function faultsOf({ faults }: History, attempts: readonly Recorded[]): re
     one.operation === null
       ? isDuring(one, attempts)
       : attempts.some(({ attempt }) => attempt.operation === one.operation),
+  );
+}
+
+/** The faults only set up a race: they delayed a request before its claim, or had ended before two duplicates succeeded. */
+function isOnlyRace(history: History, attempts: readonly Recorded[], faults: readonly FaultWindow[]): boolean {
+  // After a server error, the first effect may be that of the failed request.
+  if (faults.length === 0 || attempts.some(isServerError)) return false;
+  if (faults.every(({ fault, phase }) => fault === "delay" && phase === "before-claim")) return true;
+  const late = attempts.filter((one) => faults.every(({ until }) => until <= one.invokedAt));
+  const [first, ...others] = late.filter((one) => isSuccess(history, one));
+  if (others.some(({ attempt }) => attempt.operation !== first?.attempt.operation)) return false;
+  return others.some(
+    (one) => first && one.invokedAt < first.completedAt && !sameBody(one.outcome.body, first.outcome.body),
   );
 }
 

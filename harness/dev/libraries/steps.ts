@@ -19,7 +19,7 @@ export function stepsOf(
   const lines = [
     ...shown.map((one) => ({
       at: one.invokedAt,
-      text: `${requestWords(one)}: ${outcomeWords(one)} at ${ms(one.completedAt)}`,
+      text: `${requestWords(one, attempts[0])}: ${outcomeWords(one)} at ${ms(one.completedAt)}`,
     })),
     ...faultsOf(history, attempts).map(({ firedAt, fault, phase, link, replica }) => {
       const place = [
@@ -37,8 +37,11 @@ export function stepsOf(
   ];
 }
 
-function requestWords({ attempt }: Recorded): string {
-  const what = attempt.payload.kind === "changed" ? "another payload" : "the request";
+function requestWords({ attempt }: Recorded, first: Recorded | undefined): string {
+  const what =
+    attempt.fingerprint !== first?.attempt.fingerprint && attempt.caller === first?.attempt.caller
+      ? "another payload"
+      : "the request";
   return `${attempt.caller} sends ${what} to replica ${attempt.replica}`;
 }
 

@@ -19,7 +19,7 @@ export function tablePage(rows: readonly Row[]): string {
     lineOf(head.map(() => "---")),
     ...rows.map(rowLine),
     "",
-    '✅ no harm seen, ❌ harm, 📄 harm that the library documents, ⚠️ a choice to know about. A cell that says "not tested" is no pass.',
+    '✅ no harm seen, ❌ harm, 📄 harm that the library documents, ⚠️ a choice to know about. "Not tested" and "undecided" are not passes.',
     "",
     ...used.map((symptom) => `- **${symptom}**: ${SYMPTOMS[symptom]}`),
     "",

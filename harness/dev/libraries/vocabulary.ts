@@ -5,7 +5,7 @@ export const SITUATIONS = {
   "at-once": "duplicates at once",
   payload: "another payload",
   user: "another user's key",
-  error: "an error on the way",
+  error: "an error",
   crash: "a crash or freeze",
   "lost-keys": "Redis loses keys",
 } as const;

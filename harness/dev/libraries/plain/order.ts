@@ -43,7 +43,13 @@ export class Order {
         ...(fails && { "lab-fail": "before-effect" }),
         ...("header" in placement && { [placement.header]: this.key }),
       },
-      body: JSON.stringify({ id: this.key, reference: this.key, amount, currency: "usd", item: "book" }),
+      body: JSON.stringify({
+        ...(library.isReceiver && { id: this.key }),
+        reference: this.key,
+        amount,
+        currency: "usd",
+        item: "book",
+      }),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     })
       .then(async (response) => ({ status: response.status, body: await response.text() }))
