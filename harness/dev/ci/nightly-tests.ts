@@ -246,7 +246,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   ],
   "harness/dev/docs/guides.long": [
     ["clients", "dependencies", "interleavings", "promises", "starting", "webhooks"].map(guide),
-    ["ci", "effects", "fix", "journeys", "keyless", "load"].map(guide),
+    ["ci", "effects", "fix", "journeys", "keyless", "libraries", "load"].map(guide),
     ...["bench", "jobs", "shards"].map(guide),
   ],
   "harness/environment/killed.long": [
