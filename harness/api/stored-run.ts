@@ -9,6 +9,7 @@ import { readAnyHistory } from "../recording/read-history.ts";
 import { clientReportOf } from "../report/client/make-client-report.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
+import { withFit } from "../report/with-fit.ts";
 import type { Progress } from "../runner/progress.ts";
 
 export interface StoredRun {
@@ -26,7 +27,7 @@ export async function storedRun(path: string, { computing }: Pick<Progress, "com
       history,
       judge(history, invariants, (share) => computing?.("judging", share)),
     );
-    return { report: reportOf(judgement), judgement };
+    return { report: withFit(reportOf(judgement), judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;
     const advice =

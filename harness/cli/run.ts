@@ -31,9 +31,6 @@ interface Options extends RunChoices, DirectOptions {
   readonly updateRoutes?: boolean;
 }
 
-const STRICT_BY_DEFAULT =
-  "note: without --contract, this run checked every promise of the contract strict. To check only for harm, add --contract neutral";
-
 export function runCommand(): Command {
   const command = new Command("run").argument(
     "[target]",
@@ -80,7 +77,7 @@ export function runCommand(): Command {
     )
     .option(
       "--contract <id>",
-      "with --url: the contract that the service must keep; neutral checks only for harm (default: strict)",
+      "with --url: the contract that the service must keep; neutral checks only for harm (default: strict, and the report names the best fit)",
     )
     .action(runAndPrint);
 }
@@ -103,10 +100,7 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
       progress.end();
       if (options.updateRoutes) await updateRoutes(parts, whole, choices);
       const isNarrowed = Boolean(options.only ?? options.except);
-      const isStrictByDefault = options.url !== undefined && options.contract === undefined;
-      const ofUrl = isStrictByDefault && whole.result === "fail" ? STRICT_BY_DEFAULT : null;
-      const notice =
-        whole.parts[0]?.judgement.result === "fail" ? (keylessNotice(parts[0].target, path) ?? ofUrl) : ofUrl;
+      const notice = whole.parts[0]?.judgement.result === "fail" ? keylessNotice(parts[0].target, path) : null;
       return showVerdict(whole, {
         json,
         directory: resolve(options.reportDir),

@@ -40,6 +40,16 @@ export interface Judgement {
 
 /** `onShare` hears how much is done, from 0 to 1. */
 export function judge(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
+  const judgement = judgeQuietly(recorded, invariants, onShare);
+  const violated = judgement.invariants.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
+  const isInconclusive =
+    judgement.result === "inconclusive" && !judgement.scenarios.some((one) => one.result === "fail");
+  announceVerdict({ name: judgement.history.run?.target ?? "", isInconclusive, violated });
+  return judgement;
+}
+
+/** For a verdict that is not that of a run, so it is not announced. */
+export function judgeQuietly(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
   const tallied = withFootprints(withTrials(recorded));
   const judged = judgeScenarios(tallied, invariants, new Set(), onShare);
   const { scenarios, reasons: ofSearch } = concludeSearch(judged);
@@ -54,8 +64,6 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[], on
   if (result === "fail" && isClockSet) reasons.push(clockReason(history));
   const isUnreliable = history.hasGaps || history.ending === "failed" || isClockSet;
   const verdicts = invariantsOfRun(history.run, invariants).map((invariant) => overall(invariant, scenarios));
-  const violated = verdicts.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
-  announceVerdict({ name: history.run?.target ?? "", isInconclusive: result === "inconclusive", violated });
   return {
     history,
     // If the history has gaps or the test environment failed, a violation may be a false alarm.

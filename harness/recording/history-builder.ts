@@ -1,10 +1,12 @@
 /** Arranges the events of a run into one history for each scenario. It reads them once, in order. */
 
+import { contracts } from "../contracts/list.ts";
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
 import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { RecordedRuleReading } from "../model/run/owner-rules.ts";
+import { hasDefaultContract } from "../model/run/replay-settings.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -55,7 +57,7 @@ export class HistoryBuilder {
     switch (event.type) {
       case "run":
         this.#run = event.run;
-        this.#attempts.keepHeaders(headersJudged(event.run.contract));
+        this.#attempts.keepHeaders(headersToKeep(event.run));
         return;
       case "scenario":
         this.#draft(event.id).addState(event);
@@ -213,4 +215,9 @@ export class HistoryBuilder {
     this.#drafts.set(id, draft);
     return draft;
   }
+}
+
+/** A run that names no contract is judged under each published one. */
+function headersToKeep({ contract, recipe }: RunFacts): readonly string[] {
+  return [...new Set([contract, ...(hasDefaultContract(recipe) ? contracts : [])].flatMap(headersJudged))];
 }

@@ -13,6 +13,7 @@ import { mergedShards } from "./parts/shard-report.ts";
 import { wholeSchema } from "./parts/whole.ts";
 import { proofSchema } from "./proof.ts";
 import { warningSchema, watchedSchema } from "./remarks/watched.ts";
+import { fitSchema } from "./reported-fit.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedRoute } from "./reported-route.ts";
 import { summarySchema } from "./summary.ts";
@@ -210,6 +211,8 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
+  /** Only for `run --url` without `--contract`. */
+  fit: fitSchema.optional(),
   /** Only for `fuzz`: how much it searched. */
   fuzz: reportedSearch.optional(),
   /** Only with `--shard`: the report covers this part of a run. */

@@ -10,6 +10,7 @@ import type { JourneyFile } from "../../model/target/journeys.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { reportOf } from "../../report/make-report.ts";
+import { withFit } from "../../report/with-fit.ts";
 import { type Division, divideScenarios } from "../../runner/division.ts";
 import { outlineOf } from "../../runner/outline.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
@@ -193,7 +194,7 @@ async function runOnce(
   const { bail = false, failOnLimits = false } = choices;
   const watch = new FailureWatch({ bail, failOnLimits, known }, progress);
   const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {
-    const found = withKnown(reportOf(judgement), known);
+    const found = withKnown(withFit(reportOf(judgement), judgement), known);
     const called = part.source === null ? withRepeatCalls(found, (one) => runCall(choices, size.seed, one)) : found;
     const { report, result } = concluded(called, failOnLimits);
     if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;

@@ -8,6 +8,7 @@ import { fieldText } from "../../model/client/request-fields.ts";
 import type { ResponseKind } from "../../model/client/response-fault.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
 import type { Contract, ResponsePattern } from "../../model/target/contract.ts";
+import { isMalformed } from "../../model/target/malformed-key.ts";
 import type { Executed, Handler, Preset } from "../dependencies/preset.ts";
 import { KeyStore } from "./key-store.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
@@ -20,7 +21,6 @@ export interface RecordedResponse {
   readonly hasEffect: boolean;
 }
 
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const NAME_CHARACTERS_MIN = 8;
 const SCOPES = ["caller", "endpoint", "query"] as const;
 
@@ -151,11 +151,6 @@ export class ContractApi {
   #note({ key, reference }: KeyedRequest, result: CallResult, charge: string | null = null): void {
     this.#calls.push({ kind: "charge", key, reference, result, charge });
   }
-}
-
-export function isMalformed({ key: { maxLength, format } }: Contract, key: string): boolean {
-  const isTooLong = maxLength !== "undocumented" && key.length > maxLength;
-  return isTooLong || !(format === "uuid" ? UUID : /^[!-~]+$/).test(key);
 }
 
 function keyRefusal(contract: Contract, key: string | null): readonly [ErrorCode, ResponsePattern] | null {

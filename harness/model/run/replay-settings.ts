@@ -59,6 +59,11 @@ export type ReplaySettings = z.output<typeof replaySettingsSchema>;
 export type Source = ReplaySettings["source"];
 export type DirectSource = Extract<Source, { kind: "direct" }>;
 
+/** True for `run --url` without `--contract`. */
+export function hasDefaultContract(settings: ReplaySettings | null | undefined): boolean {
+  return settings?.source.kind === "direct" && settings.source.contract === null;
+}
+
 /**
  * Hash of a target's description as its author wrote it, so that a later release may add keys with defaults.
  * The target's name, the callers' secrets, the sandbox, and the addresses of a running target do not matter. Order

@@ -1,7 +1,9 @@
 /** The rows of the table of routes for the operations that a target file describes. */
+
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import { hasDefaultContract } from "../../model/run/replay-settings.ts";
 import { isCommand } from "../../model/target/command.ts";
 import { HARMS } from "../../model/target/harm.ts";
 import { sameBody } from "../../model/target/operation.ts";
@@ -70,10 +72,15 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
       violation: { attempts, harm },
     } of own)
       for (const use of attempts.flatMap((id) => uses.get(endpoints.get(id) ?? "") ?? []))
-        if (use.failure !== HARMS.twice) use.failure = harm ? HARMS[harm] : (use.failure ?? "a promise is broken");
+        if (use.failure !== HARMS.twice) use.failure = harm ? HARMS[harm] : (use.failure ?? withoutHarm(history));
     history.putAway();
   }
   return uses;
+}
+
+/** The service may never have made the promises of a contract that its user did not name. */
+function withoutHarm({ run, contract }: History): string {
+  return hasDefaultContract(run.recipe) ? `no harm found, but it differs from ${contract.id}` : "a promise is broken";
 }
 
 /** From an equal request that was sent after all earlier ones had their responses. */

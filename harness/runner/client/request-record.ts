@@ -1,10 +1,10 @@
 /** What the history keeps of a client's request. */
 
-import { isMalformed } from "../../environment/processor/contract-api.ts";
 import { digestOf, type KeyedRequest } from "../../environment/processor/keyed-request.ts";
 import type { Place } from "../../model/client/client.ts";
 import type { ClientRequest } from "../../model/client/client-history.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { isMalformed } from "../../model/target/malformed-key.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Handled } from "./counterpart.ts";
 

@@ -7,6 +7,7 @@ import { toldCauses } from "../failures/told-causes.ts";
 import { Checked } from "./checked.tsx";
 import { documentOf } from "./document.tsx";
 import { CauseSection } from "./failures/cause-section.tsx";
+import { Fit } from "./fit.tsx";
 import { Footer } from "./footer.tsx";
 import { headlineOf } from "./headline.ts";
 import { Limits } from "./limits.tsx";
@@ -48,6 +49,7 @@ function pageOf({ report, stories }: PageProps): string {
       <Top report={report} />
       <main>
         {causes.length === 0 ? <VerdictSection report={report} /> : <Routes report={report} />}
+        <Fit report={report} />
         {causes.map(({ cause, story }, index) => {
           const following = causes[index + 1];
           const next = following && {

@@ -140,6 +140,9 @@ h1.route { font-size: 24px; line-height: 30px; -webkit-line-clamp: 6; }
 #routes b { color: var(--fault); }
 #routes .pass b { color: var(--held); }
 #routes .fail, #routes .fail b { color: var(--harm); }
+#fit { margin-block: 4px 16px; }
+#fit th, #fit td { padding-block: 4px; }
+#fit td { overflow-wrap: anywhere; }
 #proof { margin-bottom: 24px; }
 #proof th, #proof td { padding-block: 5px; }
 #proof th { overflow-wrap: anywhere; }

@@ -8,6 +8,7 @@ import { counted } from "../counted.ts";
 import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
 import { limitText, partPrefix, permitText, sentence, toldCauses } from "../failures/told-causes.ts";
+import { FIT_TITLE, fitRows } from "../fit-rows.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { skipCountLines } from "../gaps/skip-counts.ts";
@@ -31,8 +32,9 @@ export function markdownReport(given: Report): string {
   const lines = [
     titleOf(report),
     "",
-    `${isKeylessRun(report) ? "" : `Contract ${contractText(report.contract)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    `${isKeylessRun(report) ? "" : `Contract ${contractText(report)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
+    ...contractFit(report),
     ...routes(report),
     ...summary(report),
     ...proofMarkdown(proofOfRun(report)),
@@ -75,6 +77,14 @@ function titleOf(report: Report): string {
   return result === "pass" && report.shard
     ? `# ${target}: shard ${shardFinding(report.shard, report)}; ${MERGE_DECIDES}`
     : `# ${MARKS[result]} ${target}: ${result}`;
+}
+
+function contractFit(report: Report): string[] {
+  const lines = fitRows(report).flatMap(({ label, text, details }) => [
+    `- **${label}**: ${cell(text)}`,
+    ...details.map((detail) => `  - ${cell(detail)}`),
+  ]);
+  return lines.length === 0 ? [] : [`${FIT_TITLE}:`, "", ...lines, ""];
 }
 
 function routes(report: Report): string[] {

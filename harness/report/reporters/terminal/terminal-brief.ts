@@ -1,12 +1,14 @@
 /** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
+
 import pc from "picocolors";
 import { grouped } from "../../../core/grouped.ts";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { knownLines, resultOf } from "../failures/known-text.ts";
-import { sentence, toldCauses } from "../failures/told-causes.ts";
+import { sentence, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { fewNames } from "../few-names.ts";
+import { isOnlyAssumed } from "../fit-rows.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { printable } from "../printable.ts";
@@ -18,6 +20,7 @@ import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
+import { fitLines } from "./terminal-fit.ts";
 import { obstacleLines, routeLines } from "./terminal-routes.ts";
 import type { Colors } from "./terminal-style.ts";
 import {
@@ -61,7 +64,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   ];
   const room = result === "pass" ? PASS_LINES_MAX + routes.rows.length - head.length - end.length : REMARK_LINES_MAX;
   const remarks = fewOf(remarkLists(report, result, options, colors), room, colors);
-  return `${[...head, ...remarks, ...openQuestionLines(report, colors), ...end].join("\n")}\n`;
+  return `${[...head, ...remarks, ...openQuestionLines(report, colors), ...fitLines(report, colors), ...end].join("\n")}\n`;
 }
 
 function coverageLine(report: Report): string {
@@ -84,7 +87,7 @@ function remarkLists(
   const noted = (note: string): string => `${colors.yellow("note:")} ${note}`;
   // The rows of a journey say these things for each route.
   const ofOperations = (lines: Lines): Lines => (isJourneyRun(report) ? [] : lines);
-  const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
+  const tolerated = briefCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
   // The summary prints the first reason itself.
   const inconclusive = gapsOf(report).inconclusive.slice(inconclusiveReason(report, result).length);
   const steps = result === "fail" ? [] : nextSteps(report, options.isNarrowed);
@@ -118,8 +121,13 @@ function unprovedLines(report: Report): Lines {
   ];
 }
 
+/** The lines about the fit have the promises that the run only assumed. */
+function briefCauses(report: Report): readonly ToldCause[] {
+  return toldCauses(report).filter((cause) => !isOnlyAssumed(report, cause));
+}
+
 function failureLines(report: Report, options: TerminalOptions, colors: Colors): readonly string[] {
-  const causes = toldCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
+  const causes = briefCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
   if (causes.length === 0) return [];
   const others = causes.slice(CAUSES_IN_FULL_MAX).map((cause) => causeLine(cause, options, colors));
   return [

@@ -21,17 +21,17 @@ type Verdict = Report["verdict"];
 const UNRESOLVED_SHOWN_MAX = 10;
 
 export function titleLine(report: Report, colors: Colors): string {
-  const { target, contract, seed, starts } = report;
-  const promised = isKeylessRun(report) ? "" : `  contract ${contractText(contract)}`;
+  const { target, seed, starts } = report;
+  const promised = isKeylessRun(report) ? "" : `  contract ${contractText(report)}`;
   return `${colors.bold(`idemproof ${target}`)}${promised}  ${colors.dim(`(${starts ? counted(starts.length, "start") : `seed ${seed}`})`)}`;
 }
 
 const LABEL_CHARACTERS = 20;
 
 export function harmLines(report: Report, colors: Colors): readonly string[] {
-  return summaryRows(report).map(
-    ({ state, label, text }) => `  ${mark(state, colors)} ${label.padEnd(LABEL_CHARACTERS)}${text}`,
-  );
+  // The lines about the fit list the promises.
+  const rows = summaryRows(report).filter(({ id }) => id !== "promises" || report.fit === undefined);
+  return rows.map(({ state, label, text }) => `  ${mark(state, colors)} ${label.padEnd(LABEL_CHARACTERS)}${text}`);
 }
 
 export function openQuestionLines(report: Report, colors: Colors): readonly string[] {

@@ -16,6 +16,7 @@ import { watchedText } from "../watched-text.ts";
 import type { Ending } from "./last-line.ts";
 import { proofLines } from "./proof-terminal.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
+import { fitLines } from "./terminal-fit.ts";
 import { obstacleLines, routeLines } from "./terminal-routes.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 import { harmLines, keyLines, nextStepLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
@@ -46,6 +47,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...openQuestionLines(report, colors),
     ...knownLines(report).map((line) => colors.bold(line)),
     ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),
+    ...fitLines(report, colors),
     ...summaryLines(report, options.result ?? resultOf(report), options, colors),
   ];
   return `${lines.join("\n")}\n`;

@@ -1,0 +1,98 @@
+/** The fit in words: harm, then the promises that the run assumed, then the contract to name. Every format prints these rows. */
+import { HARMS, type Harm } from "../../model/target/harm.ts";
+import type { Report } from "../report.ts";
+import type { ReportedDifference, ReportedFit, ReportedStanding } from "../reported-fit.ts";
+import { counted } from "./counted.ts";
+import type { ToldCause } from "./failures/told-causes.ts";
+
+export interface FitRow {
+  readonly label: string;
+  readonly text: string;
+  readonly details: readonly string[];
+}
+
+export const FIT_TITLE = "Which contract fits";
+
+/** A response may have a long body. */
+const VALUE_CHARACTERS_MAX = 90;
+
+const MAY_IGNORE_KEYS =
+  "not decided: a retry gets another response, so it may run again. Check that the service reads the header Idempotency-Key";
+
+const OUTCOMES = { pass: "pass", fail: "fail", inconclusive: "are inconclusive", skip: "prove nothing" };
+
+export function fitRows({ fit }: Report): readonly FitRow[] {
+  if (fit === undefined) return [];
+  const { best, ietf, neutral, anyway } = fit;
+  const others = { label: "other defects", text: "they count under any contract", details: anyway.map(differenceText) };
+  return [
+    harmRow(fit),
+    ...(anyway.length > 0 ? [others] : []),
+    assumedRow(fit),
+    bestRow(fit),
+    ...(best?.contract.startsWith("ietf-") ? [] : [outcomeRow("IETF draft", ietf)]),
+    ...(best === null || breaksPromise(best) ? [outcomeRow("only harm", neutral)] : []),
+  ];
+}
+
+/** True for a cause that only breaks a promise of the default contract. */
+export function isOnlyAssumed({ fit }: Report, { lead }: ToldCause): boolean {
+  return lead.harm === undefined && (fit?.assumed.differences.some(({ check }) => check === lead.invariant) ?? false);
+}
+
+function harmRow({ harms, best, ietf }: ReportedFit): FitRow {
+  const label = "harm";
+  if (harms.length > 0) return { label, text: harmText(harms), details: [] };
+  const mayIgnoreKeys = best === null && ietf.differences.some(({ check }) => check === "replay-is-identical");
+  return { label, text: mayIgnoreKeys ? MAY_IGNORE_KEYS : "none found in the responses", details: [] };
+}
+
+function harmText(harms: readonly Harm[]): string {
+  return harms.map((harm) => HARMS[harm]).join("; ");
+}
+
+function assumedRow({ assumed }: ReportedFit): FitRow {
+  const { contract, differences } = assumed;
+  const found =
+    differences.length === 0
+      ? "None of its promises differs"
+      : `The service differs in ${counted(differences.length, "promise")} that it may never have made`;
+  const text = `without --contract, the run assumed ${contract}. ${found}`;
+  return { label: "promises", text, details: detailsOf(assumed) };
+}
+
+function bestRow({ best }: ReportedFit): FitRow {
+  if (best === null) return { label: "best fit", text: "no published contract fits", details: [] };
+  const rest = best.differences.length === 0 ? "No promise differs" : "What still differs:";
+  return { label: "best fit", text: `${best.title}: ${outcomeText(best)}. ${rest}`, details: detailsOf(best) };
+}
+
+function outcomeRow(label: string, standing: ReportedStanding): FitRow {
+  return { label, text: outcomeText(standing), details: detailsOf(standing) };
+}
+
+function outcomeText(standing: ReportedStanding): string {
+  const { contract, verdict } = standing;
+  const outcome =
+    verdict === "fail" && !breaksPromise(standing) ? "fail only for the defects above" : OUTCOMES[verdict];
+  return `with --contract ${contract}, these responses ${outcome}`;
+}
+
+function breaksPromise({ differences }: ReportedStanding): boolean {
+  return differences.some(({ failsRun }) => failsRun);
+}
+
+function detailsOf({ differences, overlooked }: ReportedStanding): readonly string[] {
+  return [
+    ...differences.map(differenceText),
+    ...(overlooked.length > 0 ? [`this contract does not fail a run for the harm: ${harmText(overlooked)}`] : []),
+  ];
+}
+
+function differenceText({ check, failsRun, expected, actual }: ReportedDifference): string {
+  return `${check}${failsRun ? "" : " (a recommendation)"}: expected ${shortened(expected)}, found ${shortened(actual)}`;
+}
+
+function shortened(text: string): string {
+  return text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX)}…` : text;
+}
