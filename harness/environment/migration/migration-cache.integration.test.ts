@@ -103,6 +103,19 @@ test("a package or an editable library that changes but keeps its size is migrat
   expect(await start()).toBe("unoFAR!");
 });
 
+test("with a scope, new times and variables do not count, but contents and the scope do", async () => {
+  vi.stubEnv("IDEMPROOF_CACHE_SCOPE", "one");
+  const start = starter({ SLOW_MS: "2100", EXTRA: join(outside, "extra/seed") }, { migrate: "node migrate.mjs" });
+  expect(await start()).toBe("one+far!");
+  vi.stubEnv("INVOCATION_ID", "another job");
+  await writeFile(join(outside, "extra/seed"), "far");
+  expect(await start()).toBe("one+far");
+  await writeFile(join(outside, "extra/seed"), "FAR");
+  expect(await start()).toBe("one+FAR!");
+  vi.stubEnv("IDEMPROOF_CACHE_SCOPE", "two");
+  expect(await start()).toBe("one+FAR!");
+});
+
 test("with `cache: false`, each run migrates", async () => {
   const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs", cache: false });
   expect([await start(), await start()]).toEqual(["one!", "one!"]);

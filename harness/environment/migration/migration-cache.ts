@@ -1,6 +1,7 @@
 /** Keeps the result of a migration for later runs, until its inputs change. */
+
 import { existsSync } from "node:fs";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { escaped } from "../../core/escaped.ts";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
@@ -13,6 +14,7 @@ import { cachedFileOf, hasArchives, isUnpacked, pack, readNote, writeNote } from
 import { type CopyEntries, entriesIn } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
 import { pathsNamedBy, programsIn, stampOfTree, treeAround } from "./outside-code.ts";
+import { cacheScope, digestOfTree, withoutRoot, withRoot } from "./portable-inputs.ts";
 import {
   type CopyUse,
   hasProjectChanges,
@@ -21,7 +23,14 @@ import {
   makeStateFolder,
   partsOf,
 } from "./saved-state.ts";
-import { changedSince, digestOfUsed, type UsedInputs, usedInputsOf } from "./used-inputs.ts";
+import {
+  changedSince,
+  digestOfUsed,
+  portableDigestOfUsed,
+  type UsedInputs,
+  usedInputsOf,
+  withPaths,
+} from "./used-inputs.ts";
 
 /** A shorter migration is not worth the search for its inputs. */
 const SLOW_MS = 2_000;
@@ -37,6 +46,7 @@ export class MigrationCache {
   /** Those that the target file names. Without them, the use of the copy shows the inputs. */
   readonly #inputs: readonly string[] | undefined;
   readonly #before: CopyEntries | undefined;
+  readonly #scope = cacheScope();
   #archiveOfInputs: string | undefined;
 
   /** Call it before the command runs. */
@@ -78,7 +88,7 @@ export class MigrationCache {
     try {
       let archive: string | undefined;
       if (this.#inputs) archive = await this.#unchangedArchive(this.#inputs, folder);
-      else if (use && sandbox?.copy && tookMs >= SLOW_MS) archive = await this.#archiveAfter(use, sandbox.copy);
+      else if (use && sandbox?.copy && tookMs >= SLOW_MS) archive = await this.#archiveAfter(use, sandbox.copy, folder);
       if (archive !== undefined) await pack(this.#reaper, archive, folder, logOf(this.#options));
     } catch (error) {
       signal.throwIfAborted();
@@ -95,10 +105,11 @@ export class MigrationCache {
     const names = [...now, ...before].filter((name) => now.includes(name) !== before.includes(name));
     const reason = existsSync(note)
       ? "a file or a package that it uses has changed"
-      : names.length > 0
+      : names.length > 0 && this.#scope === undefined
         ? `it may read a variable that only one of the two runs has: ${escaped(names.slice(0, NAMES_MAX).join(", "))}`
         : "a key of `start`, the value of a variable, or the date has changed";
-    if (await hasArchives(dirname(note))) sayOnce(`the migration runs again, because ${reason}`);
+    const advice = this.#scope === undefined ? "" : ". With start.migrate.inputs, only the files that you name count";
+    if (await hasArchives(dirname(note))) sayOnce(`the migration runs again, because ${reason}${advice}`);
   }
 
   get #isWanted(): boolean {
@@ -111,9 +122,17 @@ export class MigrationCache {
       return this.#archiveOfInputs;
     }
     const copy = this.#options.sandbox?.copy;
-    const used = copy && ((await readNote(this.#noteOfInputs(copy))) as UsedInputs | undefined);
     // An input has gone, or the note is damaged.
-    return used ? this.#archiveOfUsed(used, copy).catch(() => undefined) : undefined;
+    return copy ? this.#archiveOfNote(copy).catch(() => undefined) : undefined;
+  }
+
+  async #archiveOfNote(copy: ProjectCopy): Promise<string | undefined> {
+    const noted = (await readNote(this.#noteOfInputs(copy))) as UsedInputs | undefined;
+    if (noted === undefined || (noted.onlyAt ?? copy.root) !== copy.root) return undefined;
+    return this.#archiveOfUsed(
+      withPaths(noted, (path) => withRoot(path, copy.root)),
+      copy,
+    );
   }
 
   async #unchangedArchive(inputs: readonly string[], folder: string): Promise<string> {
@@ -125,12 +144,19 @@ export class MigrationCache {
     return archive;
   }
 
-  async #archiveAfter(use: CopyUse, copy: ProjectCopy): Promise<string> {
-    const used = usedInputsOf(use, copy, pathsNamedBy(this.#command, this.#options.start));
+  async #archiveAfter(use: CopyUse, copy: ProjectCopy, folder: string): Promise<string> {
+    const used = {
+      ...usedInputsOf(use, copy, pathsNamedBy(this.#command, this.#options.start)),
+      ...(hasProjectChanges(folder) && { onlyAt: copy.root }),
+    };
     const archive = await this.#archiveOfUsed(used, copy);
     const changed = changedSince([...used.files, ...used.trees, ...this.#outsideCode(copy)], copy.beganMs);
     if (changed !== undefined) throw new Error(`its input ${changed} changed while it ran`);
-    await writeNote(this.#reaper, this.#noteOfInputs(copy), used);
+    await writeNote(
+      this.#reaper,
+      this.#noteOfInputs(copy),
+      withPaths(used, (path) => withoutRoot(path, copy.root)),
+    );
     await writeNote(this.#reaper, this.#noteOfVariables(copy), Object.keys(lastingVariables()));
     return archive;
   }
@@ -142,11 +168,14 @@ export class MigrationCache {
 
   async #archiveOfUsed(used: UsedInputs, copy: ProjectCopy): Promise<string> {
     const { file } = this.#options;
-    const code = this.#outsideCode(copy).map(stampOfTree);
+    const [note, code, entries] = [this.#noteOfInputs(copy), this.#outsideCode(copy), this.#before ?? new Map()];
+    if (this.#scope === undefined)
+      return cachedFileOf(file.name, [note, code.map(stampOfTree), await digestOfUsed(used, entries)]);
     return cachedFileOf(file.name, [
-      this.#noteOfInputs(copy),
-      code,
-      await digestOfUsed(used, this.#before ?? new Map()),
+      basename(note),
+      used.onlyAt,
+      code.map((tree) => digestOfTree(tree, copy.root)),
+      portableDigestOfUsed(used, entries, copy.root),
     ]);
   }
 
@@ -156,11 +185,14 @@ export class MigrationCache {
   }
 
   /** A migration may read any variable, and may make rows or partitions for today. */
-  #noteOfInputs({ directory }: ProjectCopy): string {
-    const variables = Object.entries(lastingVariables());
+  #noteOfInputs({ directory, root }: ProjectCopy): string {
+    const place =
+      this.#scope === undefined
+        ? [directory, Object.entries(lastingVariables()).sort()]
+        : [withoutRoot(directory, root), this.#scope];
     const today = new Date().toISOString().slice(0, 10);
     const { file, start } = this.#options;
-    return cachedFileOf(file.name, [...this.#settings, start.beside, directory, variables.sort(), today], "json");
+    return cachedFileOf(file.name, [...this.#settings, start.beside, ...place, today], "json");
   }
 
   /** It has only names, because a value may be a secret. */

@@ -2,6 +2,7 @@
  * Finds the inputs of a migration by what it has used. The access times in the copy of the project show which files it
  * read, which folders it listed, and which links it followed.
  */
+
 import { createHash } from "node:crypto";
 import { basename, dirname } from "node:path";
 import { isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
@@ -9,6 +10,7 @@ import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import type { CopyEntries } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
 import { filesIn, isByproduct, pathsNamedIn, stampOfTree, treeAround } from "./outside-code.ts";
+import { digestOfTree, withoutRoot } from "./portable-inputs.ts";
 import type { CopyUse } from "./saved-state.ts";
 
 /** All paths are those of the originals. */
@@ -19,6 +21,8 @@ export interface UsedInputs {
   readonly folders: readonly string[];
   /** Packages and other code that the copy only links to. */
   readonly trees: readonly string[];
+  /** The result has changes to the project, by their paths, so it serves only a project at this root. */
+  readonly onlyAt?: string;
 }
 
 /** They stand for the packages that other packages load. */
@@ -57,9 +61,27 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
 
 /** `entries`: those of a fresh copy. Throws if an input is missing. */
 export async function digestOfUsed({ files, folders, trees }: UsedInputs, entries: CopyEntries): Promise<string> {
+  const stamps = trees.map((tree) => [tree, stampOfTree(tree)]);
+  return digestOf([await digestOfInputs("/", files), namesIn(folders, entries), stamps]);
+}
+
+/** The same for a cache that moves between machines. */
+export function portableDigestOfUsed(used: UsedInputs, entries: CopyEntries, root: string): string {
+  const names = namesIn(used.folders, entries).map((path) => withoutRoot(path, root));
+  return digestOf([names, [...used.files, ...used.trees].map((path) => digestOfTree(path, root))]);
+}
+
+export function withPaths(used: UsedInputs, changed: (path: string) => string): UsedInputs {
+  const { files, folders, trees } = used;
+  return { ...used, files: files.map(changed), folders: folders.map(changed), trees: trees.map(changed) };
+}
+
+function namesIn(folders: readonly string[], entries: CopyEntries): readonly string[] {
   const counted = new Set(folders);
-  const names = [...entries.keys()].filter((path) => counted.has(dirname(path)) && !isByproduct(path));
-  const found = [await digestOfInputs("/", files), names.sort(), trees.map((tree) => [tree, stampOfTree(tree)])];
+  return [...entries.keys()].filter((path) => counted.has(dirname(path)) && !isByproduct(path)).sort();
+}
+
+function digestOf(found: readonly unknown[]): string {
   return createHash("sha256").update(JSON.stringify(found)).digest("hex");
 }
 

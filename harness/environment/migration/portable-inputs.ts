@@ -1,0 +1,50 @@
+/**
+ * The inputs of a migration for a cache that moves between machines, as in CI. A fresh checkout and a fresh installation
+ * change the time of every file, and maybe the path of the project. So only contents and relative names count.
+ */
+import { createHash } from "node:crypto";
+import { lstatSync, readFileSync, readlinkSync } from "node:fs";
+import { isWithin } from "../sandbox/paths.ts";
+import { filesIn } from "./outside-code.ts";
+
+/** Its value stands for the variables of the job, which differ in each run of CI. */
+const SCOPE_VARIABLE = "IDEMPROOF_CACHE_SCOPE";
+/** No path contains it. */
+const ROOT_MARK = "\0root";
+/** Scripts and settings that an installer writes have the path of the project. Larger files are not searched. */
+const SEARCHED_BYTES_MAX = 65_536;
+/** pip lists the hashes of such scripts here. */
+const PIP_RECORD = /\.dist-info\/RECORD$/;
+
+/** Undefined: the cache stays on this machine. */
+export function cacheScope(): string | undefined {
+  return process.env[SCOPE_VARIABLE] || undefined;
+}
+
+export function withoutRoot(path: string, root: string): string {
+  return isWithin(path, [root]) ? ROOT_MARK + path.slice(root.length) : path;
+}
+
+export function withRoot(path: string, root: string): string {
+  return path.startsWith(ROOT_MARK) ? root + path.slice(ROOT_MARK.length) : path;
+}
+
+/** A file that is missing changes the digest. Throws if the tree is too large. */
+export function digestOfTree(tree: string, root: string): string {
+  const hash = createHash("sha256");
+  for (const { path } of filesIn(tree)) {
+    if (PIP_RECORD.test(path)) continue;
+    const content = contentOf(path, root);
+    hash.update(JSON.stringify([withoutRoot(path, root), content.length])).update(content);
+  }
+  return hash.digest("hex");
+}
+
+function contentOf(path: string, root: string): Buffer {
+  const facts = lstatSync(path);
+  if (facts.isSymbolicLink()) return Buffer.from(withoutRoot(readlinkSync(path), root));
+  const bytes = facts.isFile() ? readFileSync(path) : Buffer.alloc(0);
+  if (bytes.length > SEARCHED_BYTES_MAX || !bytes.includes(root)) return bytes;
+  // Latin-1 keeps every byte.
+  return Buffer.from(bytes.toString("latin1").replaceAll(Buffer.from(root).toString("latin1"), ROOT_MARK), "latin1");
+}
