@@ -42,6 +42,7 @@ import { serviceOf } from "./start/project.ts";
 import type { Service } from "./start/service.ts";
 import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./summary.ts";
 import { initDeliveries, initFoundWebhooks } from "./webhooks/deliveries.ts";
+import { addWorkflow, finishedFileOf } from "./workflow/only-workflow.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
@@ -56,6 +57,12 @@ export function initCommand(): Command {
     ),
   ).action(async (words: readonly string[], options: InitOptions) => {
     checkInitOptions(options);
+    const finished = await finishedFileOf(words, options);
+    if (finished !== null) {
+      const summary: Summary = { ...NOTHING_SEEN, file: finished.path, notes: await addWorkflow(finished) };
+      const text = options.json ? JSON.stringify(summary, null, 2) : summary.notes.map(oneLine).join("\n");
+      return void process.stdout.write(`${text}\n`);
+    }
     // For its trial, init sets variables to the credentials that it was given.
     const env = { ...process.env };
     using dialog = new Dialog(options.yes ?? false);

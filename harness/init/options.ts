@@ -112,7 +112,10 @@ export function addInitOptions(command: Command): Command {
       "--skip-address-check",
       "where no sandbox protects the servers and files that the project names, start anyway",
     )
-    .option("--ci", "also add the lines to .gitignore, and write a workflow for GitHub Actions")
+    .option(
+      "--ci",
+      "also write a workflow for GitHub Actions and lines of .gitignore. If the target file exists: only the workflow",
+    )
     .option("--yes", "accept the proposals, start the service, and send the requests without asking")
     .option("--json", "print JSON");
 }

@@ -1,0 +1,63 @@
+/**
+ * Runs the job of `init --ci` as GitHub would: in a fresh clone, with an empty cache. It executes the `run` steps, and
+ * copies the folders of the cache steps. The languages of this machine stand in for the other actions.
+ */
+import { execFile } from "node:child_process";
+import { createHash, randomUUID } from "node:crypto";
+import { mkdir, mkdtemp, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { parse } from "yaml";
+import type { Step } from "../../init/workflow/step.ts";
+import { WORKFLOW } from "../../init/workflow/workflow.ts";
+
+export interface Runners {
+  /** Each job gets a new folder in it. It also keeps the cache between the jobs. */
+  readonly folder: string;
+  /** Default: one for each job. A shared one saves the time of the installation. */
+  readonly temporary?: string;
+}
+
+const execute = promisify(execFile);
+
+/** Resolves to the output of the steps. Throws if one fails. */
+export async function runWorkflowJob(repository: string, runners: Runners): Promise<string> {
+  const machine = await mkdtemp(join(runners.folder, "job-"));
+  const [workspace, home, cache] = [join(machine, "work"), join(machine, "home"), join(runners.folder, "cache.tar")];
+  await mkdir(home);
+  await execute("git", ["clone", "--quiet", repository, workspace]);
+  const text = await readFile(join(workspace, WORKFLOW), "utf8");
+  const { steps, defaults } = parse(text).jobs.idemproof;
+  const variables = {
+    ...process.env,
+    // The package managers keep their settings and downloads, and only Idemproof gets an empty cache.
+    XDG_CACHE_HOME: join(home, ".cache"),
+    GITHUB_WORKSPACE: workspace,
+    GITHUB_RUN_ID: randomUUID(),
+    INVOCATION_ID: randomUUID(),
+    RUNNER_TEMP: runners.temporary ?? join(machine, "temporary"),
+  };
+  const hash = createHash("sha256").update(text).digest("hex");
+  let output = "";
+  for (const step of steps as readonly Step[]) {
+    const command = step.run ?? cacheCommand(step, cache);
+    if (command === undefined) continue;
+    const own = Object.entries(step.env ?? {}).map(([name, value]) => [
+      name,
+      value.replace(/\$\{\{ hashFiles.*/, hash),
+    ]);
+    const folder = step["working-directory"] ?? defaults?.run["working-directory"] ?? "";
+    const cwd = step.run === undefined ? home : join(workspace, folder);
+    const env = { ...variables, ...Object.fromEntries(own) };
+    const { stdout, stderr } = await execute("bash", ["-ec", command], { cwd, env });
+    output += stderr + stdout;
+  }
+  return output;
+}
+
+/** It runs in the home. */
+function cacheCommand({ uses = "", with: settings = {} }: Step, archive: string): string | undefined {
+  const paths = String(settings["path"]).replaceAll("~/", "").replaceAll("\n", " ");
+  if (uses.startsWith("actions/cache/restore@")) return `test ! -f '${archive}' || tar -xf '${archive}'`;
+  return uses.startsWith("actions/cache/save@") ? `tar -cf '${archive}' $(ls -d ${paths} 2>/dev/null)` : undefined;
+}

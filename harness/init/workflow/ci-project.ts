@@ -1,0 +1,65 @@
+/** What a workflow has to know about a project: its folders, and the commands of its target file. */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import { isWithin } from "../../environment/sandbox/paths.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { YamlSource } from "../../target-file/text/yaml-source.ts";
+
+export class CiProject {
+  /** Outside a repository: the working directory. */
+  readonly root: string;
+  /** The working directory, from the root. Empty for the root. */
+  readonly folder: string;
+  /** The target file, from the working directory. */
+  readonly file: string;
+  readonly text: string;
+  readonly target: unknown;
+  /** The values of the target file, without its comments. */
+  readonly values: string;
+  /** The folder in which the commands of `start` run. */
+  readonly serviceFolder: string;
+  /** That folder, and then those around it and around the working directory. */
+  readonly #folders: readonly string[];
+
+  /** `text`: that of the target file. */
+  constructor(directory: string, file: string, text: string) {
+    const around = foldersFrom(resolve(directory));
+    this.root = around.find((one) => existsSync(join(one, ".git"))) ?? resolve(directory);
+    this.folder = relative(this.root, directory);
+    this.file = relative(directory, resolve(directory, file));
+    this.text = text;
+    this.target = new YamlSource(text).value;
+    this.values = JSON.stringify(this.target ?? "");
+    this.serviceFolder = resolve(directory, dirname(file), this.start("directory"));
+    this.#folders = [...foldersFrom(this.serviceFolder), ...around].filter((one) => isWithin(one, [this.root]));
+  }
+
+  /** A text of `start`. Empty if it has none. */
+  start(key: string): string {
+    const value = valueIn(this.target, ["start", key]);
+    return typeof value === "string" ? value : "";
+  }
+
+  /** The nearest file with one of these names, from the root. */
+  find(...names: readonly string[]): string | undefined {
+    const paths = this.#folders.flatMap((folder) => names.map((name) => join(folder, name)));
+    const found = paths.find(existsSync);
+    return found && relative(this.root, found);
+  }
+
+  /** The text of the nearest such file. Empty if there is none. */
+  read(name: string): string {
+    const path = this.find(name);
+    return path === undefined ? "" : orElse(() => readFileSync(join(this.root, path), "utf8"), "");
+  }
+
+  /** The first group of the first pattern that matches its file. */
+  firstMatch(places: readonly (readonly [string, RegExp])[]): string | undefined {
+    return places.map(([name, pattern]) => pattern.exec(this.read(name))?.[1]).find(Boolean);
+  }
+}
+
+function foldersFrom(folder: string): readonly string[] {
+  return folder === dirname(folder) ? [folder] : [folder, ...foldersFrom(dirname(folder))];
+}

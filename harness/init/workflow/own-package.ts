@@ -1,0 +1,77 @@
+/**
+ * Where a workflow gets Idemproof. It is not in the npm registry, and CI cannot reach a clone on this machine. So, without
+ * a URL, the repository gets the running version as a tarball.
+ */
+import { execFile } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { copyFile, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { packageRoot } from "../../api/package.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { orElse } from "../../core/or-else.ts";
+import { isWithin } from "../../environment/sandbox/paths.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import type { CiProject } from "./ci-project.ts";
+
+export type PackageSource =
+  /** The project's package.json has it. `isLocal`: by a path outside the repository. */
+  | { readonly kind: "dependency"; readonly isLocal: boolean }
+  | { readonly kind: "url"; readonly url: string }
+  | { readonly kind: "tarball" };
+
+/** From the root of the repository. */
+export const TARBALL = ".github/idemproof.tgz";
+
+/** Without a user, a password, or a query, which may be secrets. */
+const PUBLIC_URL = /^(git\+)?https:\/\/(?!localhost|127\.)[^@?\s]+$/;
+/** Runs of the examples leave these in an installed package. */
+const LEFT_OUT = ["node_modules", ".venv", "__pycache__"];
+
+const run = promisify(execFile);
+
+/** `installed`: the folder of the running package. */
+export function packageSourceOf(project: CiProject, installed = packageRoot): PackageSource {
+  const manifest: unknown = orElse(() => JSON.parse(project.read("package.json")), null);
+  const listed = ["devDependencies", "dependencies"].map((key) => valueIn(manifest, [key, "idemproof"])).find(Boolean);
+  if (typeof listed === "string") return { kind: "dependency", isLocal: isOutside(listed, project) };
+  const lock: unknown = orElse(
+    () => JSON.parse(readFileSync(join(installed, "..", ".package-lock.json"), "utf8")),
+    null,
+  );
+  const url = valueIn(lock, ["packages", "node_modules/idemproof", "resolved"]);
+  return typeof url === "string" && PUBLIC_URL.test(url) ? { kind: "url", url } : { kind: "tarball" };
+}
+
+function isOutside(spec: string, project: CiProject): boolean {
+  if (spec.startsWith("git+file:")) return true;
+  const path = /^(?:file:|link:|(?=[./~]))(.*)/.exec(spec)?.[1];
+  const folder = join(project.root, dirname(project.find("package.json") ?? ""));
+  return path !== undefined && (path.startsWith("~") || !isWithin(resolve(folder, path), [project.root]));
+}
+
+export async function packOwnPackage(file: string): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), "idemproof-pack-"));
+  try {
+    await packInto(folder);
+    const [packed = ""] = await readdir(folder);
+    await mkdir(dirname(file), { recursive: true });
+    await copyFile(join(folder, packed), file);
+  } catch (error) {
+    const message = `Idemproof cannot be packed into ${file} (${messageOf(error)}): check that npm and tar are on PATH`;
+    throw new Failure("usage", message, { cause: error });
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** npm 10 runs `prepare` even with `--ignore-scripts`, and only a clone has the sources for that. */
+function packInto(folder: string): Promise<unknown> {
+  if (existsSync(join(packageRoot, "tsconfig.json")))
+    return run("npm", ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], { cwd: packageRoot });
+  const words = ["-czf", join(folder, "idemproof.tgz"), ...LEFT_OUT.map((name) => `--exclude=${name}`)];
+  // The variable keeps the metadata of macOS out of the archive.
+  const env = { ...process.env, COPYFILE_DISABLE: "1" };
+  return run("tar", [...words, basename(packageRoot)], { cwd: dirname(packageRoot), env });
+}

@@ -1,0 +1,16 @@
+/** A step of a workflow for GitHub Actions. */
+
+export interface Step {
+  readonly name?: string;
+  readonly if?: string;
+  readonly uses?: string;
+  readonly with?: Readonly<Record<string, string | number | boolean>>;
+  readonly run?: string;
+  readonly "working-directory"?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** A text of the user. GitHub would evaluate `${{` in it, even inside the quotes of a shell. */
+export function verbatim(text: string): string {
+  return text.replaceAll("${{", () => "${{ '${{' }}");
+}

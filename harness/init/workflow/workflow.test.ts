@@ -1,0 +1,87 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { CiProject } from "./ci-project.ts";
+import { packageSourceOf } from "./own-package.ts";
+import type { Step } from "./step.ts";
+import { workflowText } from "./workflow.ts";
+
+type Files = Readonly<Record<string, string>>;
+
+async function projectOf(files: Files, target = "start: {}", file = "target.yaml"): Promise<CiProject> {
+  return new CiProject(await temporaryFiles({ ".git/HEAD": "", ...files }), file, target);
+}
+
+async function stepsOf(...given: Parameters<typeof projectOf>): Promise<readonly Step[]> {
+  const project = await projectOf(...given);
+  return parse(workflowText(project, packageSourceOf(project))).jobs.idemproof.steps;
+}
+
+const commandsIn = (steps: readonly Step[]): readonly string[] => steps.flatMap(({ run }) => run ?? []);
+const listing = (spec: string): Files => ({ "package.json": JSON.stringify({ devDependencies: { idemproof: spec } }) });
+
+test("the workflow installs what the service needs and a runner lacks, and nothing that only a comment names", async () => {
+  const target = 'start:\n  install: uv sync # or poetry install, ${redis}, ${env:NAME}\n  env: { BROKER: "${amqp}" }';
+  const steps = await stepsOf({}, target);
+  expect(commandsIn(steps).slice(0, 2)).toEqual(["pipx install uv", expect.stringMatching(/-y rabbitmq-server$/)]);
+  expect(JSON.stringify(steps)).not.toContain("secrets");
+});
+
+test("a Node.js project that lists Idemproof runs it from its own packages", async () => {
+  const steps = await stepsOf({ ...listing("github:acme/idemproof"), "package-lock.json": "{}" });
+  expect(commandsIn(steps)).toEqual(["npm ci", "npx --no-install idemproof run target.yaml --quick"]);
+});
+
+test.each<[Files, object]>([
+  [{ "requirements.txt": "", ".python-version": "3.10.4\n" }, { "python-version": "3.10" }],
+  [{ "pyproject.toml": '[project]\nrequires-python = ">=3.11"' }, { "python-version-file": "pyproject.toml" }],
+  [{ "go.mod": "go 1.24", "go.sum": "" }, { "go-version-file": "go.mod" }],
+  [{ "pom.xml": "<java.version>17</java.version>" }, { "java-version": "17", cache: "maven" }],
+  [{ "build.gradle": "sourceCompatibility = JavaVersion.VERSION_1_8" }, { "java-version": "8", cache: "gradle" }],
+  [{ "build.gradle.kts": "languageVersion = JavaLanguageVersion.of(17)" }, { "java-version": "17" }],
+  [{ ".nvmrc": "v22.3.0" }, { "node-version": "22.3.0" }],
+  [{ ".nvmrc": "18" }, { "node-version": 24, "package-manager-cache": false }],
+])("the files %j set up %j", async (files, settings) => {
+  expect((await stepsOf(files)).map((step) => step.with)).toContainEqual(expect.objectContaining(settings));
+});
+
+test("the workflow installs the packages of Python that the target file leaves to the developer", async () => {
+  const files = { "requirements.txt": "", "requirements-dev.txt": "" };
+  expect(commandsIn(await stepsOf(files, "start: { command: gunicorn app }"))[0]).toBe(
+    "python -m pip install -r requirements.txt",
+  );
+  const target =
+    "start: { install: make venv, command: exec .venv/bin/flask run }\njourneys: { a: { command: pytest } }";
+  expect(commandsIn(await stepsOf(files, target))[0]).toBe("make venv\n.venv/bin/pip install -r requirements-dev.txt");
+});
+
+test("neither GitHub nor the shell evaluates the name of the target file", async () => {
+  const commands = commandsIn(await stepsOf({}, "start: {}", "-${{ secrets.A }} $(id).yaml"));
+  expect(commands.at(-1)).toContain("run './-${{ '${{' }} secrets.A }} $(id).yaml' --quick");
+});
+
+test("a migration that gets a secret stays out of the cache", async () => {
+  const cached = async (target: string) => JSON.stringify(await stepsOf({}, target)).includes("idemproof/migrations");
+  expect(await cached('start: { env: { A: "${env:TOKEN}" } }')).toBe(false);
+  expect(await cached('start: {}\ncallers: { a: { headers: { a: "${env:TOKEN}" } } }')).toBe(true);
+});
+
+test.each([
+  ["git+file:///clone", true],
+  ["file:../clone", true],
+  ["file:.github/idemproof.tgz", false],
+  ["git+https://example.com/idemproof.git", false],
+])("the dependency %s is out of the reach of CI: %s", async (spec, isLocal) => {
+  expect(packageSourceOf(await projectOf(listing(spec)))).toEqual({ kind: "dependency", isLocal });
+});
+
+test.each([
+  ["git+https://example.com/idemproof.git#abc", "url"],
+  ["git+https://me:secret@example.com/idemproof.git#abc", "tarball"],
+  ["git+file:///clone#abc", "tarball"],
+])("an Idemproof that came from %s reaches CI as a %s", async (resolved, kind) => {
+  const lock = JSON.stringify({ packages: { "node_modules/idemproof": { resolved } } });
+  const prefix = await temporaryFiles({ "node_modules/.package-lock.json": lock });
+  expect(packageSourceOf(await projectOf({}), join(prefix, "node_modules", "idemproof")).kind).toBe(kind);
+});

@@ -1,0 +1,108 @@
+/** The text of the workflow for GitHub Actions. GitHub's runners have pipx, Yarn, Docker, and the clients of the databases. */
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { shellWord } from "../../core/shell-word.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { unsetVariables } from "../summary.ts";
+import type { CiProject } from "./ci-project.ts";
+import { goSteps, javaSteps, nodePackageSteps, nodeSteps } from "./language-steps.ts";
+import { type PackageSource, TARBALL } from "./own-package.ts";
+import { pythonPackageSteps, pythonSteps } from "./python-steps.ts";
+import { type Step, verbatim } from "./step.ts";
+
+/** From the root of the repository. */
+export const WORKFLOW = ".github/workflows/idemproof.yml";
+
+const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install", pnpm: "npm install --global" };
+const SERVERS = { redis: "redis-server", mysql: "mariadb-server", amqp: "rabbitmq-server" };
+const TESTCONTAINERS = "testcontainers@11.14";
+const OWN_FOLDER = "$RUNNER_TEMP/idemproof";
+const CACHE = "~/.cache/idemproof";
+
+export function workflowText(project: CiProject, source: PackageSource): string {
+  const { folder } = project;
+  const cache = cacheOf(project);
+  // The images of a compose file bring their own languages and packages.
+  const ofLanguages = isCompose(project) ? [] : [pythonSteps, goSteps, javaSteps];
+  const steps: readonly Step[] = [
+    { uses: "actions/checkout@v5" },
+    ...[nodeSteps, ...ofLanguages, toolSteps, serverSteps, nodePackageSteps].flatMap((stepsOf) => stepsOf(project)),
+    ...(isCompose(project) ? [] : pythonPackageSteps(project)),
+    ...installSteps(project, source),
+    { uses: "actions/cache/restore@v5", with: { ...cache, "restore-keys": "idemproof-${{ runner.os }}-" } },
+    runStep(project, source),
+    { if: "${{ !cancelled() }}", uses: "actions/cache/save@v5", with: cache },
+    {
+      if: "always()",
+      uses: "actions/upload-artifact@v7",
+      with: { name: "idemproof", path: verbatim(join(folder, "reports")) },
+    },
+  ];
+  const job = {
+    "runs-on": "ubuntu-latest",
+    ...(folder !== "" && { defaults: { run: { "working-directory": verbatim(folder) } } }),
+    steps,
+  };
+  // A pull request can read only its own cache and that of its base branch.
+  const on = { pull_request: null, push: { branches: mainBranches(project) } };
+  const workflow = { name: "Idemproof", on, permissions: { contents: "read" }, jobs: { idemproof: job } };
+  return stringify(workflow, { lineWidth: 0, nullStr: "", aliasDuplicateObjects: false });
+}
+
+/** A migration may store them, and the workflow of any pull request can read a cache. */
+export function startsWithSecrets({ target }: CiProject): boolean {
+  return unsetVariables(JSON.stringify(valueIn(target, ["start"]) ?? ""), {}).length > 0;
+}
+
+/** An entry never changes, so each run saves a new one. Idemproof decides whether a result in it is still valid. */
+function cacheOf(project: CiProject) {
+  const folders = ["toxiproxy-*", "postgres", ...(startsWithSecrets(project) ? [] : ["migrations"])];
+  return {
+    path: folders.map((name) => `${CACHE}/${name}`).join("\n"),
+    key: "idemproof-${{ runner.os }}-${{ github.run_id }}-${{ github.run_attempt }}",
+  };
+}
+
+function isCompose({ target }: CiProject): boolean {
+  return valueIn(target, ["start", "compose"]) !== undefined;
+}
+
+function toolSteps({ values }: CiProject): readonly Step[] {
+  return Object.entries(TOOLS)
+    .filter(([name]) => new RegExp(`(?<!--yes )\\b${name} (install|run|sync|venv|pip|exec)\\b`).test(values))
+    .map(([name, installer]) => ({ run: `${installer} ${name}` }));
+}
+
+function serverSteps({ values }: CiProject): readonly Step[] {
+  const programs = Object.entries(SERVERS).flatMap(([name, program]) => (values.includes(`\${${name}`) ? program : []));
+  return programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }];
+}
+
+function installSteps(project: CiProject, source: PackageSource): readonly Step[] {
+  if (source.kind === "dependency")
+    return isCompose(project) ? [{ run: `npm install --no-save ${TESTCONTAINERS}` }] : [];
+  const from = source.kind === "url" ? verbatim(shellWord(source.url)) : `"$GITHUB_WORKSPACE/${TARBALL}"`;
+  const packages = [from, ...(isCompose(project) ? [TESTCONTAINERS] : [])].join(" ");
+  return [
+    {
+      name: "Install Idemproof outside the project",
+      run: `npm install --prefix "${OWN_FOLDER}" --no-audit --no-fund ${packages}`,
+    },
+  ];
+}
+
+function runStep({ file, text }: CiProject, { kind }: PackageSource): Step {
+  // Without the option, npx would download any package of this name.
+  const program = kind === "dependency" ? "npx --no-install idemproof" : `"${OWN_FOLDER}/node_modules/.bin/idemproof"`;
+  const secrets = unsetVariables(text, {}).map((name) => [name, `\${{ secrets.${name} }}`]);
+  return {
+    name: "Run Idemproof",
+    run: `${program} run ${verbatim(shellWord(file.replace(/^-/, "./-")))} --quick`,
+    env: { IDEMPROOF_CACHE_SCOPE: `\${{ hashFiles('${WORKFLOW}') }}`, ...Object.fromEntries(secrets) },
+  };
+}
+
+function mainBranches(project: CiProject): readonly string[] {
+  const own = project.firstMatch([[".git/refs/remotes/origin/HEAD", /^ref: refs\/remotes\/origin\/([\w./-]+)$/m]]);
+  return own === undefined ? ["main", "master"] : [own];
+}

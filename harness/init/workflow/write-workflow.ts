@@ -1,0 +1,53 @@
+/** Writes the workflow and, if CI cannot get Idemproof elsewhere, its tarball. Says what is left for the user. */
+import { spawnSync } from "node:child_process";
+import { mkdir, writeFile } from "node:fs/promises";
+import { dirname, join, relative } from "node:path";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { unsetVariables } from "../summary.ts";
+import type { CiProject } from "./ci-project.ts";
+import { type PackageSource, packageSourceOf, packOwnPackage, TARBALL } from "./own-package.ts";
+import { startsWithSecrets, WORKFLOW, workflowText } from "./workflow.ts";
+
+/** From the working directory. */
+export function workflowPath({ root }: CiProject): string {
+  return relative(".", join(root, WORKFLOW));
+}
+
+/** Resolves to notes. Throws if the workflow exists. */
+export async function writeWorkflow(project: CiProject): Promise<readonly string[]> {
+  const [path, source] = [workflowPath(project), packageSourceOf(project)];
+  const ofSource = await provide(source, project);
+  try {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, workflowText(project, source), { flag: "wx" });
+  } catch (error) {
+    throw new Failure("usage", `${path} cannot be written (${messageOf(error)})`, { cause: error });
+  }
+  const secrets = unsetVariables(project.text, {});
+  return [
+    `wrote ${path}`,
+    ...ofSource,
+    ...(secrets.length > 0 ? [`add these secrets to the repository on GitHub: ${secrets.join(", ")}`] : []),
+    ...(startsWithSecrets(project) ? ["the workflow does not cache the migration, because `start` gets a secret"] : []),
+    ...(/\bmongod\b/.test(project.values) ? ["GitHub's runners have no mongod: add a step that installs it"] : []),
+  ];
+}
+
+async function provide(source: PackageSource, { root }: CiProject): Promise<readonly string[]> {
+  if (source.kind === "url") return [`the workflow installs Idemproof from ${source.url}, without credentials`];
+  if (source.kind === "dependency" && !source.isLocal) return [];
+  const tarball = relative(".", join(root, TARBALL));
+  await packOwnPackage(tarball);
+  const isIgnored = spawnSync("git", ["check-ignore", "--quiet", tarball]).status === 0;
+  const commit = isIgnored
+    ? `git ignores it, so commit it with: git add --force ${shellWord(tarball)}`
+    : "commit it too";
+  const install = `npm install --save-dev ${shellWord(`./${tarball}`)}`;
+  return [
+    `wrote ${tarball}, because CI cannot reach the Idemproof on this machine; ${commit}`,
+    ...(source.kind === "dependency"
+      ? [`package.json takes Idemproof from this machine. Change that: ${install}`]
+      : []),
+  ];
+}
