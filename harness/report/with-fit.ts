@@ -1,14 +1,17 @@
 /** Adds the best fitting contract to the report of a run whose user named none. */
+
 import { contractFit, type Difference, type Standing } from "../judge/fit/contract-fit.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { hasDefaultContract } from "../model/run/replay-settings.ts";
+import { FIT_ATTEMPTS_MAX } from "../model/run/tolerances.ts";
 import type { Report } from "./report.ts";
 import type { ReportedDifference, ReportedStanding } from "./reported-fit.ts";
 
 /** A part of a run, or one with unreliable evidence, would give advice that the next run contradicts. */
 export function withFit(report: Report, judgement: Judgement): Report {
-  const { run, ending, hasGaps } = judgement.history;
+  const { run, ending, hasGaps, attempts } = judgement.history;
   if (run === null || !hasDefaultContract(run.recipe) || run.shard || ending !== "done" || hasGaps) return report;
+  if (attempts > FIT_ATTEMPTS_MAX) return report;
   const { harms, anyway, own, best, ietf, neutral } = contractFit(judgement, run.contract);
   const fit = {
     harms: [...harms],

@@ -8,6 +8,7 @@ import { contracts } from "../../contracts/list.ts";
 import { neutral } from "../../contracts/neutral.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Result, Violation } from "../../model/run/invariant.ts";
+import { FIT_CHECKS_MIN, FIT_DIFFERENCE_WEIGHT } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { weight } from "../finding.ts";
@@ -45,11 +46,6 @@ export interface ContractFit {
   readonly ietf: Standing;
   readonly neutral: Standing;
 }
-
-/** One check is no evidence: a service that ignores keys also gives each duplicate a success. */
-const KEPT_MIN = 2;
-/** A contract that promises much and differs once is further away than one that promises a little less. */
-const DIFFERENCE_WEIGHT = 2;
 
 /** `own`: the contract under which `judgement` was made. */
 export function contractFit(judgement: Judgement, own: Contract): ContractFit {
@@ -108,7 +104,7 @@ function headerOf({ key: { placement } }: Contract): string | null {
 }
 
 function fits({ kept, differences }: Standing): boolean {
-  return kept.length >= KEPT_MIN && kept.length > differences.length;
+  return kept.length >= FIT_CHECKS_MIN && kept.length > differences.length;
 }
 
 function byFit(one: Standing, other: Standing): number {
@@ -122,7 +118,7 @@ function distancesOf({ contract, result, kept, differences, overlooked }: Standi
     differences.filter(({ failsRun }) => failsRun).length,
     overlooked.length,
     Number(result === "inconclusive"),
-    DIFFERENCE_WEIGHT * differences.length - kept.length,
+    FIT_DIFFERENCE_WEIGHT * differences.length - kept.length,
     Number(!contract.id.startsWith("ietf-")),
   ];
 }

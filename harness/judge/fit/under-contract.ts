@@ -1,12 +1,11 @@
 /** The history that a run under another contract would have recorded, as far as its requests were sent. */
+
 import type { History, OperationRecord, RunHistory } from "../../model/run/history.ts";
+import { USUAL_KEY_CHARACTERS_MAX } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { isMalformed } from "../../model/target/malformed-key.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { extended } from "../extended.ts";
-
-/** Without `key.maxLength`, no scenario expects a service to accept a longer key. */
-const USUAL_KEY_CHARACTERS_MAX = 64;
 
 /** It leaves out the operations that only test a promise which this contract does not make. */
 export function underContract(recorded: RunHistory, contract: Contract): RunHistory {

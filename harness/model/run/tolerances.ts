@@ -252,3 +252,14 @@ export const QUANTITY_DIGITS_MAX = 15;
 export const WRONG_AMOUNT_FACTOR = 1.5;
 /** No defects are planted into a history with more requests. Each one judges a scenario again, and a benchmark may have millions. */
 export const PROOF_ATTEMPTS_MAX = 100_000;
+
+// The best fitting contract
+
+/** A contract fits only if so many of its checks hold. One is no evidence: a service that ignores keys also gives each duplicate a success. */
+export const FIT_CHECKS_MIN = 2;
+/** One promise that differs weighs as much as so many that hold. */
+export const FIT_DIFFERENCE_WEIGHT = 2;
+/** Without `key.maxLength`, no scenario expects a service to accept a longer key. */
+export const USUAL_KEY_CHARACTERS_MAX = 64;
+/** A history with more requests gets no best fit, because each contract judges it again. */
+export const FIT_ATTEMPTS_MAX = 100_000;
