@@ -6,6 +6,7 @@ import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { FIXTURES, unpacked } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
+import { comparedWith, knownFileOf } from "../report/known.ts";
 import type { Report } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
@@ -38,5 +39,6 @@ test.each(RUNS)("the history in %s gets the results of 4f3c183b, apart from corr
   const isOfFailures = (line: string): boolean =>
     !/^(verdict: pass -> inconclusive|routes|keys|open questions|repairs: \(none\))/.test(line);
   expect(differencesBetween(before, report).filter(isOfFailures)).toEqual([]);
+  expect(comparedWith(report, [knownFileOf([before])])).toMatchObject({ new: [], fixed: [] });
   expect(report.verdict).toBe(folder === "records" ? "inconclusive" : before.verdict);
 });

@@ -1,5 +1,6 @@
 /** The short file for `--known`. It has one line for each accepted failure, so that people can review it. */
 import { z } from "zod";
+import { TRIAL_FAMILIES } from "../model/run/trial-identity.ts";
 
 const names = z.array(z.string());
 
@@ -14,11 +15,18 @@ export const knownFileSchema = z.strictObject({
       place: z.string().optional(),
       harm: z.string().optional(),
       cause: z.string().optional(),
+      /** For a route of a journey. With `trials`, these four decide, and `place` and `harm` only name the worst. */
+      family: z.enum(TRIAL_FAMILIES).optional(),
+      trials: names.optional(),
+      wrong: names.optional(),
+      mayVary: names.optional(),
       scenarios: names,
       /** For people, such as the number of a ticket. */
       note: z.string().optional(),
     }),
   ),
+  /** By route: the trials like its failures that were played. A failure in one of the others is new. Left out: all. */
+  tried: z.record(z.string(), names).optional(),
   /** Scenarios that may be inconclusive, and reasons for which the whole run may be. */
   inconclusive: z.strictObject({ scenarios: names, reasons: names }).optional(),
   /** What the earlier runs checked. Left out: everything. */
@@ -27,12 +35,19 @@ export const knownFileSchema = z.strictObject({
 
 export type KnownFile = z.output<typeof knownFileSchema>;
 
+export type KnownFailure = KnownFile["failures"][number];
+
 export function knownFileText(file: KnownFile): string {
   const parts = Object.entries(file).map(([name, value]) => {
-    const rows = Array.isArray(value) ? value.map((one) => `    ${oneLine(one)}`) : [];
-    return `  "${name}": ${rows.length === 0 ? oneLine(value) : `[\n${rows.join(",\n")}\n  ]`}`;
+    const routes = Object.entries(file.tried ?? {}).map(([route, all]) => `${oneLine(route)}: ${oneLine(all)}`);
+    if (name === "tried") return `  "${name}": ${inLines(routes, "{}")}`;
+    return `  "${name}": ${Array.isArray(value) ? inLines(value.map(oneLine), "[]") : oneLine(value)}`;
   });
   return `{\n${parts.join(",\n")}\n}\n`;
+}
+
+function inLines(rows: readonly string[], brackets: "[]" | "{}"): string {
+  return rows.length === 0 ? brackets : `${brackets[0]}\n    ${rows.join(",\n    ")}\n  ${brackets[1]}`;
 }
 
 function oneLine(value: unknown): string {

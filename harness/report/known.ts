@@ -5,8 +5,11 @@
 
 import { grouped } from "../core/grouped.ts";
 import { reasonIdentity } from "../model/run/older-files.ts";
-import type { KnownFile } from "./known-file.ts";
+import { placeOfWrong } from "../model/run/wrong-place.ts";
+import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { isFixedIn, trialFailuresIn, triedIn, unknownIn } from "./known-trials.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
+import type { FailedRoute } from "./reported-route.ts";
 
 type Known = NonNullable<Report["known"]>;
 type Defect = Known["new"][number];
@@ -17,6 +20,8 @@ interface Seen extends Defect {
   readonly harm?: string | undefined;
   /** What an earlier release called its route. */
   readonly formerName?: string | undefined;
+  /** An entry with `trials` can name it. */
+  readonly hasTrial?: true;
   /** The indexes of its possible causes in the report. */
   readonly causes: readonly number[];
 }
@@ -24,7 +29,6 @@ interface Seen extends Defect {
 export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
   const earlier = files.map(shortFormOf);
   const known = seenIn(earlier);
-  const now = shortFormOf(report);
   const found = defectsIn(report);
   const matched = found.filter((one) => known.some((other) => isSame(one, other)));
   const knownCauses = new Set(matched.flatMap(({ causes }) => (causes.length === 1 ? causes : [])));
@@ -33,14 +37,34 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
     one.causes.length > 0 &&
     one.causes.every((cause) => knownCauses.has(cause)) &&
     !earlier.some((then) => isChecked(then, one));
-  const fresh = withoutRepetitions(found.filter((one) => !matched.includes(one) && !isFoundAgain(one)));
+  const ofRoutes = routeViolationsIn(report);
+  const fresh = withoutRepetitions([
+    ...found.filter((one) => one.place === undefined && !matched.includes(one) && !isFoundAgain(one)),
+    ...ofRoutes.flatMap((one) => newOnRoute(one, earlier, ofRoutes)),
+  ]);
+  const isCoarse = ofRoutes.some(
+    (one) => unknownOnRoute(one, earlier).length > 0 && newOnRoute(one, earlier, ofRoutes).length === 0,
+  );
+  const fixed = earlier.flatMap(({ failures }) => failures).flatMap((one) => fixedPartsOf(one, report));
   return {
     result: resultOf(report, earlier, fresh),
     new: fresh,
-    fixed: withoutRepetitions(
-      known.filter((one) => isChecked(now, one) && isTested(report, one) && !found.some((two) => isSameDeed(one, two))),
-    ),
+    fixed: withoutRepetitions(fixed),
+    ...(isCoarse && { isCoarse }),
   };
+}
+
+/** What the run has tested of this entry, and has not found. */
+export function fixedPartsOf(entry: KnownFailure, report: Report): readonly Seen[] {
+  const { invariant, operation, cause, trials, wrong = [], scenarios } = entry;
+  if (trials === undefined) {
+    const found = defectsIn(report);
+    return partsOf(entry).filter((one) => isTestedIn(report, one) && !found.some((two) => isSameDeed(one, two)));
+  }
+  const [scenario = ""] = scenarios;
+  const place = entry.place ?? placeOfWrong(wrong[0] ?? "");
+  const defect = { invariant, scenario, operation, cause, place, trial: trials[0], causes: [] };
+  return isTestedIn(report, defect) && isFixedIn(report, entry) ? [defect] : [];
 }
 
 /** This defect fails a run whatever its cause is, and whatever the other scenarios show. */
@@ -52,12 +76,61 @@ export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): b
   return !isListed && (failures.length === 0 || earlier.some((then) => isChecked(then, defect)));
 }
 
-/** A failure of a journey is new if it harms a place that no known failure of its route and its kind of trial does. */
-export function isNewOnRoute(violation: RouteViolation, earlier: readonly KnownFile[]): boolean {
-  return defectsOnRoute(violation).some((one) => !seenIn(earlier).some((other) => isSame(one, other)));
+/** `others`: the failures of journeys in the same run. */
+export function isNewOnRoute(
+  violation: RouteViolation,
+  earlier: readonly KnownFile[],
+  others: readonly RouteViolation[] = [],
+): boolean {
+  return newOnRoute(violation, earlier, others).length > 0;
 }
 
-type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
+export type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
+
+/** An entry without `trials` is of an earlier release. It covers a place and a harm for all trials of its `cause`. */
+function newOnRoute(
+  violation: RouteViolation,
+  earlier: readonly KnownFile[],
+  others: readonly RouteViolation[],
+): readonly Seen[] {
+  const { route } = violation;
+  const coarse = seenIn(earlier);
+  const beyond = (known: readonly Seen[], one = violation) =>
+    defectsOnRoute(one).filter((now) => !known.some((then) => isSame(now, then)));
+  if (!route?.identity?.wrong)
+    return beyond([...coarse, ...earlier.flatMap(({ failures }) => failures).flatMap(coarsened)]);
+  const [first] = beyond(coarse);
+  const wasSkipped = others.some(
+    (one) => one.route && endedTrials(one.route, route) && beyond(coarse, one).length === 0,
+  );
+  if (first === undefined || wasSkipped) return [];
+  const trial = route.identity.name;
+  return unknownOnRoute(violation, earlier).map((wrong) => ({ ...first, place: placeOfWrong(wrong), trial, wrong }));
+}
+
+function unknownOnRoute({ route }: RouteViolation, earlier: readonly KnownFile[]): readonly string[] {
+  return route?.identity ? unknownIn({ ...route.identity, route: route.name }, earlier) : [];
+}
+
+/** After that failure, earlier releases did not play this trial, so their files cannot have it. */
+function endedTrials(failure: FailedRoute, { name, partners, disturbance, identity }: FailedRoute): boolean {
+  const [family, later] = [failure.identity?.family, identity?.family];
+  if (family === later || ![name, ...partners].includes(failure.name)) return false;
+  const isRace =
+    (disturbance === "race" && later !== "limit") || disturbance === "order" || identity?.hasDuplicate === true;
+  return family === "repeat" || ((family === "duplicate-race" || family === "job-race") && isRace);
+}
+
+/** For a history of an earlier release, whose trials have no names. */
+function coarsened({ invariant, operation, cause, wrong = [], scenarios }: KnownFailure): readonly Seen[] {
+  return wrong.flatMap((one) => partsOf({ invariant, operation, cause, place: placeOfWrong(one), scenarios }));
+}
+
+function routeViolationsIn({ invariants }: Report): readonly ReportedViolation[] {
+  return invariants
+    .filter(({ verdict, level }) => verdict === "fail" && level === "must")
+    .flatMap(({ violations }) => violations.filter(({ route }) => route));
+}
 
 function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): readonly Seen[] {
   return (route?.places ?? []).map((place) => ({
@@ -68,16 +141,22 @@ function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): r
     place,
     harm,
     cause: route?.disturbance,
+    ...(route?.identity?.wrong && { hasTrial: true }),
     causes: [],
   }));
 }
 
 function seenIn(files: readonly KnownFile[]): readonly Seen[] {
-  return files
-    .flatMap(({ failures }) => failures)
-    .flatMap(({ scenarios, note: _note, ...rest }) =>
-      scenarios.map((scenario): Seen => ({ ...rest, scenario, causes: [] })),
-    );
+  return files.flatMap(({ failures }) => failures).flatMap((one) => (one.trials ? [] : partsOf(one)));
+}
+
+function partsOf({ invariant, operation, place, harm, cause, scenarios }: KnownFailure): readonly Seen[] {
+  const named = { ...(operation && { operation }), ...(cause && { cause }), ...(place && { place }) };
+  return scenarios.map((scenario): Seen => ({ invariant, scenario, ...named, harm, causes: [] }));
+}
+
+export function isTestedIn(report: Report, defect: Defect): boolean {
+  return isChecked({ checked: checkedIn(report) }, defect) && isTested(report, defect);
 }
 
 /** `--route` and `--shard` leave routes out. */
@@ -96,14 +175,26 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
     sorted(all.flatMap((one) => namesOf(one) ?? []));
   const alike = grouped(
     all.flatMap(({ failures }) => failures),
-    ({ invariant, operation, harm, cause, place }) => JSON.stringify([invariant, operation, harm, cause, place]),
+    ({ invariant, operation, harm, cause, place, family, wrong, mayVary, trials }) =>
+      JSON.stringify([invariant, operation, ...(trials ? [family, wrong, mayVary] : [harm, cause, place])]),
   );
+  const routes = union(({ tried = {} }) => Object.keys(tried));
   return {
     format: 1,
     failures: sorted([...alike.keys()]).flatMap((name) => {
       const same = alike.get(name) ?? [];
-      const first = same.find(({ note }) => note !== undefined) ?? same[0];
-      return first === undefined ? [] : { ...first, scenarios: sorted(same.flatMap(({ scenarios }) => scenarios)) };
+      const first = same.find(({ place }) => place !== undefined) ?? same[0];
+      if (first === undefined) return [];
+      const notes = [...new Set(same.flatMap(({ note }) => note ?? []))];
+      return {
+        ...first,
+        ...(first.trials && { trials: sorted(same.flatMap(({ trials = [] }) => trials)) }),
+        scenarios: sorted(same.flatMap(({ scenarios }) => scenarios)),
+        ...(notes.length > 0 && { note: notes.join("; ") }),
+      };
+    }),
+    ...(routes.length > 0 && {
+      tried: Object.fromEntries(routes.map((route) => [route, union(({ tried }) => tried?.[route])])),
     }),
     inconclusive: {
       scenarios: union((one) => one.inconclusive?.scenarios),
@@ -124,20 +215,33 @@ function sorted(names: readonly string[]): string[] {
 
 function shortFormOf(file: Report | KnownFile): KnownFile {
   if (!("verdict" in file)) return file;
-  const idsOf = (kind: "scenarios" | "invariants", ...verdicts: Report["verdict"][]): string[] =>
-    file[kind].flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
+  const ofTrials = trialFailuresIn(file);
+  const others = defectsIn(file).filter(({ hasTrial }) => !hasTrial);
   return {
     format: 1,
-    failures: defectsIn(file).map(({ scenario, causes: _causes, formerName: _name, ...rest }) => ({
-      ...rest,
-      scenarios: [scenario],
-    })),
-    inconclusive: { scenarios: idsOf("scenarios", "inconclusive"), reasons: file.reasons },
-    checked: {
-      invariants: idsOf("invariants", "pass", "fail", "inconclusive"),
-      scenarios: idsOf("scenarios", "pass", "fail"),
-    },
+    failures: [
+      ...others.map(({ invariant, operation, place, harm, cause, scenario }) => ({
+        invariant,
+        operation,
+        place,
+        harm,
+        cause,
+        scenarios: [scenario],
+      })),
+      ...ofTrials,
+    ],
+    tried: triedIn(file, ofTrials),
+    inconclusive: { scenarios: idsOf(file.scenarios, "inconclusive"), reasons: file.reasons },
+    checked: checkedIn(file),
   };
+}
+
+function checkedIn({ invariants, scenarios }: Report): KnownFile["checked"] {
+  return { invariants: idsOf(invariants, "pass", "fail", "inconclusive"), scenarios: idsOf(scenarios, "pass", "fail") };
+}
+
+function idsOf(all: readonly { id: string; verdict: Report["verdict"] }[], ...verdicts: Report["verdict"][]): string[] {
+  return all.flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
 }
 
 /** What fails a run: violations of a `must`. Ids, keys, and messages differ from run to run, so they do not count. */
@@ -188,7 +292,7 @@ function isAlike(one: string | undefined, other: string | undefined, formerName?
   return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
 }
 
-function isChecked({ checked }: KnownFile, { scenario, invariant }: Defect): boolean {
+function isChecked({ checked }: Pick<KnownFile, "checked">, { scenario, invariant }: Defect): boolean {
   return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
 }
 
@@ -211,6 +315,6 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {
-  const defects = seen.map(({ harm: _harm, causes: _causes, formerName: _name, ...defect }) => defect);
+  const defects = seen.map(({ harm: _harm, causes: _causes, formerName: _name, hasTrial: _has, ...defect }) => defect);
   return [...new Map(defects.map((one) => [JSON.stringify(one), one])).values()];
 }

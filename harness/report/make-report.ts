@@ -12,6 +12,8 @@ import type { SkipKind } from "../model/run/skip-kind.ts";
 import { failuresOf, reportedLimits } from "./failures/causes.ts";
 import { foundIn } from "./failures/found.ts";
 import { searchIn, withSequence } from "./fuzz/make-sequence-report.ts";
+import { isNewOnRoute } from "./known.ts";
+import type { KnownFile } from "./known-file.ts";
 import { summaryOf } from "./make-summary.ts";
 import { shardNote } from "./parts/shard-report.ts";
 import { raceOf } from "./race.ts";
@@ -24,8 +26,9 @@ import { fewNames } from "./reporters/few-names.ts";
 import { routesIn } from "./routes/route-table.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
-export function reportOf(judgement: Judgement): Report {
-  const report = withTraces(withoutSummary(judgement), judgement.history);
+/** `known` only keeps the causes of known and of new failures apart. */
+export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Report {
+  const report = withTraces(withoutSummary(judgement, known), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
   const endingClaims = endingClaimsText(judgement.history.scenarios);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
@@ -47,11 +50,11 @@ export function reportOf(judgement: Judgement): Report {
   return { ...summed, ...routesIn(judgement, summed) };
 }
 
-function withoutSummary(judgement: Judgement): Report {
+function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | undefined): Report {
   const { history } = judgement;
   const { run } = history;
   const findings = judgement.scenarios.flatMap((scenario) => scenario.findings);
-  const { violations: listed, causes } = failuresOf(judgement);
+  const { violations: listed, causes } = failuresOf(judgement, known && ((one) => !isNewOnRoute(one, known)));
   const invariants = judgement.invariants.map(
     ({ invariant, level, result: verdict, checked, reasons, violations }) => ({
       id: invariant.id,

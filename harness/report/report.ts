@@ -83,6 +83,9 @@ const defect = z.strictObject({
   cause: z.string().optional(),
   /** Only for a journey: the table or the call that ends wrong. `operation` is then its route, and `cause` the kind of its trial. */
   place: z.string().optional(),
+  /** Only for a journey: the name of its trial, and how the place ends wrong. Left out for older histories and files. */
+  trial: z.string().optional(),
+  wrong: z.string().optional(),
 });
 
 /** Reports of earlier releases must still be read. So a field that is added here must be optional. */
@@ -226,6 +229,8 @@ export const reportSchema = z.strictObject({
       new: z.array(defect),
       /** What the earlier reports have, and this run did not see although it ran the scenario. */
       fixed: z.array(defect),
+      /** A failure of a journey is known only by an entry without `trials`, which also covers other defects. */
+      isCoarse: z.literal(true).optional(),
     })
     .optional(),
   /** A documented limit was seen, and `--fail-on-limits` makes the run fail. `verdict` does not show that. */

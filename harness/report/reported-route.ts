@@ -2,7 +2,20 @@
 
 import { z } from "zod";
 import { DAMAGES } from "../model/run/damage.ts";
+import { TRIAL_FAMILIES } from "../model/run/trial-identity.ts";
 import { reportedSource } from "./reported-trace.ts";
+
+const reportedTrial = z.strictObject({
+  family: z.enum(TRIAL_FAMILIES),
+  name: z.string().describe("The same in each run, such as `an error at a write to orders`"),
+  nth: z.int().optional().describe("From 2: which of several equal statements or calls it disturbs"),
+  hasDuplicate: z.literal(true).optional().describe("A duplicate arrives while its fault is held back"),
+  partner: z.string().optional().describe("The other route of a race"),
+  wrong: z.array(z.string()).optional().describe("All that ends wrong, such as `orders: extra`"),
+  mayVary: z.array(z.string()).optional().describe("For a burst: the places that may also end wrong by chance"),
+});
+
+export type ReportedTrial = z.output<typeof reportedTrial>;
 
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
@@ -33,6 +46,12 @@ export const reportedRoute = z.strictObject({
     .describe("The places that count as no effects, and why"),
   notCompared: z.array(z.string()).optional().describe("The columns on which its clean plays disagree"),
   olderSnapshot: z.string().optional().describe("Its snapshot, if that has no `logs` line"),
+  trials: z
+    .array(reportedTrial)
+    .optional()
+    .describe(
+      "The trials that a journey has played. With `wrong`: it looked like a failure of its family, and was played only once",
+    ),
   obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, even if its failures are known"),
 });
 
@@ -43,6 +62,7 @@ export const failedRoute = z.strictObject({
   formerName: z.string().optional().describe("What an earlier release called the route, if that differs"),
   partners: z.array(z.string()).describe("The other routes of its trial"),
   disturbance: z.enum(["repeat", "race", "order", "fault", "other-request"]).describe("The kind of its trial"),
+  identity: reportedTrial.optional().describe("What known failures are compared by. Left out for older histories"),
   places: z.array(z.string()).describe("The tables and calls that end wrong, the worst first, or `response`"),
   column: z.string().optional().describe("The column that is wrong in the first place"),
   damage: z.enum(DAMAGES).optional().describe("The worst that it does. Failures are shown in the order of this list"),

@@ -31,7 +31,7 @@ export interface ScenarioWatch {
   /** Called when a scenario has ended. The next one in its lane waits for it. */
   after(stage: Stage): Promise<void>;
   /** Judges the groups of a scenario that has not ended. */
-  groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail">;
+  groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail" | "isUnknown">;
 }
 
 interface Setting {

@@ -6,6 +6,7 @@ import type { RelatedGroup } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
 import type { RouteJudge } from "../model/run/route-judge.ts";
 import type { Step } from "../model/run/scenario.ts";
+import type { TrialIdentity } from "../model/run/trial-identity.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
@@ -51,6 +52,8 @@ export interface TrialWatch {
   harmIn(group: RelatedGroup): "none" | "twice" | "other";
   /** The second effect in this record is certain. On a checkpoint, so is any other failure. */
   fail(group: RelatedGroup): void;
+  /** On a checkpoint: the route has known failures and no new one so far, and they do not cover this. */
+  isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
   /** A quick run has left out the remaining trials of a group that failed. */
   endEarly(): void;
 }

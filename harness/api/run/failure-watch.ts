@@ -16,10 +16,12 @@ import type { Violation } from "../../model/run/invariant.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { excerpt, type Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { isCertainlyNew, isNewOnRoute } from "../../report/known.ts";
+import { isCertainlyNew, isNewOnRoute, type RouteViolation } from "../../report/known.ts";
 import type { KnownFile } from "../../report/known-file.ts";
+import { unknownIn } from "../../report/known-trials.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
 import { failedTrialOf } from "../../report/routes/failed-trial.ts";
+import { followsFromRace } from "../../report/routes/same-race.ts";
 import { readInterim } from "../../runner/interim-reading.ts";
 import type { Progress } from "../../runner/progress.ts";
 import type { ScenarioWatch } from "../../runner/running-order.ts";
@@ -55,6 +57,8 @@ export class FailureWatch implements ScenarioWatch {
   /** Finished scenarios that have not been judged, or whose violations are not certain yet. */
   readonly #undecided = new Set<string>();
   readonly #failed = new Set<string>();
+  /** The failures of journeys so far, by their routes and trials. */
+  readonly #onRoutes = new Map<string, RouteViolation>();
   /** The lanes of one environment read it in turn. */
   readonly #looks = new Map<StageName, Promise<unknown>>();
   #spentMs = 0;
@@ -92,12 +96,19 @@ export class FailureWatch implements ScenarioWatch {
     }
   }
 
-  groupsOf(stage: Stage, id: string): Pick<TrialWatch, "harmIn" | "fail"> {
+  groupsOf(stage: Stage, id: string): Pick<TrialWatch, "harmIn" | "fail" | "isUnknown"> {
     return {
       harmIn: (group) => {
         const verdict = this.#judgeGroup(id, group);
         if (verdict?.findings.every((one) => one.verdict.result !== "fail")) return "none";
         return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
+      },
+      isUnknown: (route, trial, wrong) => {
+        const { known = [] } = this.#choices;
+        const hasEntry = known.some(({ failures }) => failures.some((one) => one.operation === route && one.trials));
+        return (
+          hasEntry && !this.#failed.has(route) && unknownIn({ ...trial, route, wrong: [...wrong] }, known).length > 0
+        );
       },
       fail: (group) => {
         if (group.restored) return this.#failRoute(id, group);
@@ -117,7 +128,13 @@ export class FailureWatch implements ScenarioWatch {
       for (const violation of verdict.result === "fail" && weight(finding) === "fail" ? verdict.violations : []) {
         const { route } = failedTrialOf(history, violation) ?? {};
         if (!route || this.#failed.has(route.name)) continue;
-        if (!isNewOnRoute({ invariant: invariant.id, scenario: id, route, harm: violation.harm }, known)) continue;
+        const found = { invariant: invariant.id, scenario: id, route, harm: violation.harm };
+        this.#onRoutes.set(JSON.stringify([route.name, route.trial]), found);
+        const others = [...this.#onRoutes.values()];
+        const isTold = others.some(
+          (one) => one.route && this.#failed.has(one.route.name) && followsFromRace(route, one.route),
+        );
+        if (isTold || !isNewOnRoute(found, known, others)) continue;
         this.#failed.add(route.name);
         this.#progress.failure?.(routeHeadline(route));
         if (bail) this.#bail.abort();

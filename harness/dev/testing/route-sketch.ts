@@ -8,6 +8,7 @@ import type { RestoredRoute, TrialEnd } from "../../model/run/restored.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
+import type { KnownFile } from "../../report/known-file.ts";
 import { reportOf } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";
@@ -31,7 +32,11 @@ export interface RouteSketch extends Partial<RestoredRoute> {
   readonly statements?: readonly StatementSketch[];
 }
 
-export function reportOfRoutes(routes: readonly RouteSketch[], untested: readonly string[] = []): Report {
+export function reportOfRoutes(
+  routes: readonly RouteSketch[],
+  untested: readonly string[] = [],
+  known?: readonly KnownFile[],
+): Report {
   const sketch = new HistorySketch().withoutGroundTruth();
   for (const [index, { statuses = [201, 201], isOneReplica }] of routes.entries())
     for (const [replica, status] of statuses.entries())
@@ -52,7 +57,7 @@ export function reportOfRoutes(routes: readonly RouteSketch[], untested: readonl
           ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"], untested } }
           : event,
     );
-  return reportOf(judge(historyOf(events.toSpliced(-2, 0, ...groups)), invariants));
+  return reportOf(judge(historyOf(events.toSpliced(-2, 0, ...groups)), invariants), known);
 }
 
 function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
@@ -94,7 +99,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
     kind: "repeat",
     words: "two requests",
     hasOneDatabase: true,
-    end: { ...own.end, isSecondPlay: true, ...end },
+    end: { ...own.end, ...(!end?.isUnconfirmed && { isSecondPlay: true }), ...end },
     trace: {
       steps: statements.map(statementOf).map((step) => (isOneReplica ? { ...step, replica: 0 } : step)),
       isCut: false,

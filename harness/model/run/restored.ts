@@ -4,6 +4,7 @@ import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
+import type { TrialIdentity } from "./trial-identity.ts";
 
 /**
  * Why a request must take effect once: it has a key in a `header` or in a `field`, it is an `event`, the `owner` says so,
@@ -89,6 +90,8 @@ export interface ReadResponse {
 }
 
 export interface TrialEnd {
+  /** Left out for a clean trial, and by older histories. */
+  readonly identity?: TrialIdentity;
   /** In the order of their arrival. */
   readonly responses: readonly ReadResponse[];
   readonly changes: readonly StateChange[];
@@ -116,6 +119,8 @@ export interface TrialEnd {
   readonly hasOutlastedKeys?: true;
   /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial is accused. */
   readonly isSecondPlay?: true;
+  /** It looked wrong, and got no second play because another trial of its family has failed. */
+  readonly isUnconfirmed?: true;
   /** The later request of the journey after which the state was right. */
   readonly healedBy?: string;
   /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */
@@ -135,6 +140,8 @@ export interface TrialReview {
   readonly sites: readonly string[];
   /** The tables and routes of those sites. */
   readonly places: readonly string[];
+  /** What fails it, such as `orders: extra`. */
+  readonly wrong: readonly string[];
   /** Something is there too often, so waiting is unlikely to cure it. */
   readonly hasSurplus: boolean;
   /** A new row has a wrong value, which may only depend on the process that wrote it. */

@@ -12,7 +12,7 @@ import { withExperiment } from "../advice/minimised.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../report.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { reportedViolation } from "../reported-violation.ts";
-import { routeFailuresOf } from "../routes/route-causes.ts";
+import { type IsKnown, routeFailuresOf } from "../routes/route-causes.ts";
 import { recipeFor } from "./make-recipe.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];
@@ -28,8 +28,8 @@ interface Failures {
   readonly causes: ReportedCause[];
 }
 
-export function failuresOf(judgement: Judgement): Failures {
-  if (judgement.history.run?.groupKinds?.includes("journey")) return routeFailuresOf(judgement);
+export function failuresOf(judgement: Judgement, isKnown?: IsKnown): Failures {
+  if (judgement.history.run?.groupKinds?.includes("journey")) return routeFailuresOf(judgement, isKnown);
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const findings = findingsOf(judgement, histories);
   const causes = causesOf(findings);

@@ -81,6 +81,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
         result: resultBy(({ known, verdict }) => known?.result ?? verdict),
         new: parts.flatMap(({ folder, report }) => inFolder(folder, report.known?.new)),
         fixed: untested.length === 0 ? fixedInAll(reports) : [],
+        ...(reports.some(({ known }) => known?.isCoarse) && { isCoarse: true }),
       },
     }),
   };

@@ -4,15 +4,17 @@ import { wordsOf } from "../../judge/trials/restored/route-tallies.ts";
 import { factsOfFailure, regressionIn } from "../../judge/trials/restored/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
+import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isRestored, type RestoredGroup, type TrialKind } from "../../model/run/related.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
+import { RESPONSE } from "../../model/run/wrong-place.ts";
 import { entryOf } from "../failures/keyless-symptom.ts";
 import type { Trigger } from "../failures/trigger.ts";
 import type { FailedRoute } from "../reported-route.ts";
-import { type KeyUse, keyUseIn } from "./key-use.ts";
 import { damageOfTrial } from "./outcome.ts";
+import { wrongTrialOf } from "./reported-trials.ts";
 import { problemOf } from "./route-problem.ts";
 
 export interface FailedTrial {
@@ -51,12 +53,14 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   const outcome = { group, trial, assessment, kind: violation.kind, worst: wrong[0], partner: partners[0], keyUse };
   const words = wordsOf(trial, assessment);
   const regression = regressionIn(group, trial);
+  const identity = wrongTrialOf(group, trial, assessment);
   const route: FailedRoute = {
     name,
     ...(formerRoute !== undefined && { formerName: formerRoute }),
     partners,
     disturbance: DISTURBANCES[trial.kind] ?? "race",
-    places: places.length > 0 ? places : ["response"],
+    ...(identity && { identity }),
+    places: places.length > 0 ? places : [RESPONSE],
     ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),
     ...(wrong[0]?.column !== undefined && { column: wrong[0].column }),
     damage: damageOfTrial(outcome),

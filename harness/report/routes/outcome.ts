@@ -2,12 +2,12 @@
 import type { Assessment } from "../../judge/trials/restored/assessment.ts";
 import { damageOf } from "../../judge/trials/restored/roles/rank.ts";
 import { DAMAGES, type Damage } from "../../model/run/damage.ts";
+import type { KeyUse } from "../../model/run/key-use.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
-import type { KeyUse } from "./key-use.ts";
 
 export interface Outcome {
   readonly group: RestoredGroup;

@@ -1,5 +1,6 @@
 /** The violations of a run of journeys, and their causes. All are listed, because `--known` tells them apart. */
 
+import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { lineText, type Source } from "../../core/source-line.ts";
 import type { Judgement } from "../../judge/judge.ts";
@@ -17,6 +18,9 @@ import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
 import { type Repair, seenIn } from "./repairs/seen.ts";
 import { repairOf } from "./route-advice.ts";
 import { routeSource } from "./route-source.ts";
+import { followsFromRace } from "./same-race.ts";
+
+export type IsKnown = (violation: ReportedViolation) => boolean;
 
 type Cause = NonNullable<Report["causes"]>[number];
 
@@ -25,7 +29,11 @@ interface Listed extends FailedTrial {
   readonly repair: Repair | undefined;
 }
 
-export function routeFailuresOf({ invariants, history }: Judgement): {
+/** A known failure and a new one never share a cause, so that the report shows the new one in full. */
+export function routeFailuresOf(
+  { invariants, history }: Judgement,
+  isKnown?: IsKnown,
+): {
   violations: readonly ReportedViolation[];
   causes: Cause[];
 } {
@@ -39,22 +47,35 @@ export function routeFailuresOf({ invariants, history }: Judgement): {
       return failed ? listed(failed, id, index + 1, writers) : [];
     }),
   );
-  const clusters: [Listed, ...Listed[]][] = [];
-  for (const one of all.toSorted((first, second) => rankOf(first) - rankOf(second))) {
-    const cluster = clusters.find(([lead]) => haveOneCause(lead, one));
-    if (cluster) cluster.push(one);
-    else clusters.push([one]);
-  }
-  const causes = clusters
-    .map(ledBy)
-    .sort(([one], [other]) => severityOf(one.route) - severityOf(other.route))
-    .map(causeOf);
+  const kinds = [...grouped(all, ({ reported }) => isKnown?.(reported)).values()];
+  const causes = kinds
+    .flatMap(causesOf)
+    .sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route))
+    .map(({ cause }) => cause);
   const shown = new Map(causes.map(({ violation, recipe }) => [violation, recipe]));
   // A history that lacks the plan of a trial gives no recipe, so the violation itself has the trace.
   const violations = all.map((one) =>
     shown.has(one.reported.id) && !shown.get(one.reported.id) ? traced(one) : one.reported,
   );
   return { violations, causes };
+}
+
+function causesOf(all: readonly Listed[]): readonly { readonly lead: Listed; readonly cause: Cause }[] {
+  const culpritOf = (one: Listed) => all.find((other) => followsFromRace(one.route, other.route));
+  const rootOf = (one: Listed): Listed => {
+    const culprit = culpritOf(one);
+    return culprit ? rootOf(culprit) : one;
+  };
+  const clusters: [Listed, ...Listed[]][] = [];
+  for (const one of all.filter((any) => !culpritOf(any)).sort((first, second) => rankOf(first) - rankOf(second))) {
+    const cluster = clusters.find(([lead]) => haveOneCause(lead, one));
+    if (cluster) cluster.push(one);
+    else clusters.push([one]);
+  }
+  return clusters.map(ledBy).map((members) => {
+    const followers = all.filter((one) => culpritOf(one) && members.includes(rootOf(one)));
+    return { lead: members[0], cause: causeOf(members, followers) };
+  });
 }
 
 function listed(failed: FailedTrial, invariant: string, number: number, writers: readonly string[]): Listed {
@@ -113,6 +134,8 @@ function rankOf({ reported, trigger, trial }: Listed): number {
 function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
+  // A key that users share and a payload that is not compared are two defects.
+  if (lead.keyUse && other.keyUse && (lead.keyUse.by === "payload") !== (other.keyUse.by === "payload")) return false;
   if (haveOneLine(lead, other)) return true;
   if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
   const [place = ""] = theirs.places;
@@ -164,7 +187,7 @@ function ledBy(members: readonly [Listed, ...Listed[]]): [Listed, ...Listed[]] {
   return [lead, ...members.filter((one) => one !== lead)];
 }
 
-function causeOf(members: readonly [Listed, ...Listed[]]): Cause {
+function causeOf(members: readonly [Listed, ...Listed[]], followers: readonly Listed[]): Cause {
   const [lead, ...others] = members;
   const { id, harm, advice } = lead.reported;
   const operations = [...new Set(members.map(({ route }) => route.name))];
@@ -173,7 +196,7 @@ function causeOf(members: readonly [Listed, ...Listed[]]): Cause {
     harm,
     ...(advice && { repair: advice.id }),
     violation: id,
-    consequences: others.map(({ reported }) => reported.id),
+    consequences: [...others, ...followers].map(({ reported }) => reported.id),
     scenarios: [...new Set(members.map(({ reported }) => reported.scenario))],
     ...(operations.length > 1 && { operations }),
     ...(recipe && { recipe }),

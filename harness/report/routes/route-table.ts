@@ -16,11 +16,13 @@ import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
-import { type ReportedRoute, worstOf } from "../reported-route.ts";
+import { type FailedRoute, type ReportedRoute, worstOf } from "../reported-route.ts";
 import { operationRows } from "./operation-rows.ts";
+import { reportedTrialsOf } from "./reported-trials.ts";
+import { followsFromRace } from "./same-race.ts";
 
 const UNREACHED = "not tested: no journey reaches it";
-const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared"] as const;
+const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared", "trials"] as const;
 const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 
 export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes"> {
@@ -83,6 +85,7 @@ function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
     ...routeNotes(group),
     obstacles: [...routeObstacles(group)],
     roles: [...rolesIn(group)],
+    trials: reportedTrialsOf(group),
     notCompared: maskedIn(group).map(({ name }) => name),
     ...(snapshot && snapshot.logs === undefined && { olderSnapshot: snapshot.name }),
   };
@@ -94,7 +97,11 @@ function resultOf(
 ): Pick<ReportedRoute, "result" | "reason"> {
   const { route, answer, notTested, repeat } = group.restored;
   const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
-  const failure = worstOf(failures, route);
+  const culpritOf = (one: FailedRoute) => failures.find((other) => other.name !== route && followsFromRace(one, other));
+  const failure = worstOf(
+    failures.filter((one) => !culpritOf(one)),
+    route,
+  );
   const open = (reason: string) => ({ result: "inconclusive", reason }) as const;
   if (failure)
     return verdict === "fail"
@@ -115,9 +122,10 @@ function resultOf(
   );
   if (routeQuestions(group).length > 0 || (hasGap && verdict === "inconclusive")) return open("a question is open");
   if (asked.size > 0) return open(`a question about ${[...asked].join(", ")} is open`);
-  if (routeObstacles(group).length > 0 || countedTrials(group).some(([, found]) => levelOf(found) === "failure"))
-    return open("not decided");
-  const rival = failures.find(({ partners }) => partners.includes(route));
+  const [culprit] = failures.flatMap((one) => (one.name === route && culpritOf(one)) || []);
+  const hasFailure = !culprit && countedTrials(group).some(([, found]) => levelOf(found) === "failure");
+  if (routeObstacles(group).length > 0 || hasFailure) return open("not decided");
+  const rival = culprit ?? failures.find(({ partners }) => partners.includes(route));
   if (rival) return open(`it has a part in the failure of ${rival.name}`);
   if (!isSafeRepeat(repeatOf(group.restored)?.effect)) return { result: "skip", ...(answer && { reason: answer }) };
   if (hasGap) return { result: "skip", reason: "not proved: a planted defect would pass" };

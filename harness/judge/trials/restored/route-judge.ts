@@ -9,6 +9,7 @@ import { questionedRepeat } from "./repeat-question.ts";
 import { cleanOf, isOfEachTry, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
 import { isCounted, roleOf } from "./roles/roles.ts";
 import { compared } from "./violation.ts";
+import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** The fields of one document count as one site. */
 const IN_DOCUMENT = /(\.\w+)\/\S*$/;
@@ -26,7 +27,7 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
   const found = assess(group, trial);
   if (found === undefined) {
     const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
-    return { level: "failure", sites: [], places: [], ...traits, sequences, nearest: [] };
+    return { level: "failure", sites: [], places: [], wrong: [], ...traits, sequences, nearest: [] };
   }
   const level = levelOf(found);
   const ofLevel = found.differences.filter((one) => one.level === level);
@@ -38,6 +39,7 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
     level,
     sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
     places: [...new Set(worst.map(({ change }) => change.place))],
+    wrong: wrongPlacesOf(found),
     hasSurplus: worst.some(isSurplus),
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
     isFinal:

@@ -1,4 +1,5 @@
 /** What a comparison with earlier reports (`--known`) found, one line for each fact. */
+import { grouped } from "../../../core/grouped.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 
@@ -26,19 +27,28 @@ export function stateOf(
 export function knownLines({ known, verdict, scenarios }: Report): readonly string[] {
   if (known === undefined) return [];
   const fixed = known.fixed.map((one) => `fixed: ${named(one)}`);
-  const again =
-    fixed.length === 0
-      ? []
-      : ["write the --known file again with `idemproof known`, so that a run fails if they come back"];
+  const again = fixed.length === 0 ? [] : ["run `idemproof known --save`, so that a run fails if they come back"];
   if (verdict !== "fail") return [...fixed, ...again];
-  if (known.new.length === 0) return [...fixed, ...again, "every violation is in the known reports"];
+  if (known.new.length === 0)
+    return [...(known.isCoarse ? [COARSE] : []), ...fixed, ...again, "every violation is in the known reports"];
   return [
-    ...known.new.map((one) => `new: ${named(one)}`),
+    ...newLines(known),
     ...fixed,
-    `${counted(known.new.length, "violation")} not in the known reports`,
+    `${counted(newLines(known).length, "violation")} not in the known reports`,
     ...(isKnownElsewhere(known, scenarios) ? [PERHAPS_KNOWN] : []),
   ];
 }
+
+/** One for each trial, with all that is new in it. */
+function newLines(known: Known): readonly string[] {
+  const trials = grouped(known.new, (one) => (one.trial === undefined ? one : `${one.operation} ${one.trial}`));
+  return [...trials.values()].map(
+    (all) => `new: ${named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") })}`,
+  );
+}
+
+const COARSE =
+  "some known failures are in an older form that can hide new ones. `idemproof known --save` sharpens them";
 
 const PERHAPS_KNOWN =
   "the known reports have these checks in other scenarios. If it is the same defect, add this report.json with a second --known";
@@ -52,7 +62,8 @@ function isKnownElsewhere(known: Known, scenarios: Report["scenarios"]): boolean
   });
 }
 
-function named({ invariant, scenario, operation, place, cause }: Known["new"][number]): string {
+function named({ invariant, scenario, operation, place, cause, trial, wrong }: Known["new"][number]): string {
+  if (trial !== undefined) return `${operation} with ${trial} (${wrong ?? place})`;
   if (place !== undefined) return `${operation}, at ${place}${cause === undefined ? "" : ` (${cause})`}`;
   return `${invariant} in ${scenario}${operation === undefined ? "" : `, ${operation}`}`;
 }

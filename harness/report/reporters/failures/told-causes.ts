@@ -80,8 +80,11 @@ function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation
 export function isKnown({ known }: Report, { invariant, scenario, route }: ReportedViolation): boolean {
   if (route && known)
     return !known.new.some(
-      ({ operation, cause, place = "" }) =>
-        operation === route.name && cause === route.disturbance && route.places.includes(place),
+      ({ operation, cause, place = "", trial, wrong = "" }) =>
+        operation === route.name &&
+        (trial === undefined
+          ? cause === route.disturbance && route.places.includes(place)
+          : trial === route.identity?.name && route.identity.wrong?.includes(wrong)),
     );
   return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
 }

@@ -97,15 +97,19 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
     const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;
     return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];
   });
-  const known =
-    broken.length === violated
-      ? ""
-      : violated > 0
-        ? `; ${broken.length - violated} known to be violated`
-        : `; no new failure, ${report.causes?.length ?? broken.length} known`;
+  const known = violated > 0 && broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
+  const isAllKnown = violated === 0 && broken.length > 0;
+  const besideKnown = [
+    count("pass") > 0 && held,
+    ...(["inconclusive", "skip"] as const).map((one) => count(one) > 0 && `${count(one)} ${VERDICT_WORDS[one]}`),
+  ].filter(Boolean);
+  const ofKnown = [
+    `no new failure, ${counted(report.causes?.length ?? broken.length, "known failure")}${advice}`,
+    besideKnown.join(", "),
+  ];
   const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
   const scope = isResponsesOnly(report) && !isCutShort ? "; judged responses only" : "";
-  const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
+  const figures = `${isAllKnown ? ofKnown.filter(Boolean).join("; ") : counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
   const byLimit: readonly string[] =
     result === (report.known?.result ?? report.verdict)
       ? []

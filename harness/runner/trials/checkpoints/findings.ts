@@ -1,15 +1,27 @@
-/** What the trials of one route have shown so far, on any recording. It saves the trials that would show the same. */
+/**
+ * What the trials of one route have shown so far, on any recording. A failure saves the second plays of the trials that
+ * show the same. It saves no first play, unless that is slow: each of them may show another defect.
+ */
 import type { TrialReview } from "../../../model/run/restored.ts";
-import { isRaceForLimit, type TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { TrialFamily, TrialIdentity } from "../../../model/run/trial-identity.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 
-/** One cause leaves many different states. So many are confirmed for each kind of trial. */
+/** One cause leaves many different states. So many are confirmed for each family of trials. */
 const FAILURES_MAX = 3;
 /** A busy machine makes fewer trials miss their job. */
 const MISSED_JOBS_MIN = 4;
+/** Their requests differ, and each is sent once. */
+const WITHOUT_REPEAT: readonly TrialFamily[] = ["job-race", "route-race", "pair-race", "limit", "order"];
 
-interface FailedPlan {
+export interface NamedPlan {
   readonly plan: TrialPlan;
+  readonly identity: TrialIdentity;
+}
+
+interface FailedPlan extends NamedPlan {
+  /** As in its review. */
+  readonly wrong: readonly string[];
   /** A client has waited until it gave up. */
   readonly isSlow: boolean;
   stillFails(): boolean;
@@ -18,17 +30,12 @@ interface FailedPlan {
 export class Findings {
   /** The numbers of effects after which an error has ended the request as a kill would. */
   readonly stops = new Set<number>();
-  readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
+  readonly #seen: { readonly family: string; readonly review: TrialReview }[] = [];
   readonly #inJob = { reached: 0, missed: 0 };
   #failures: FailedPlan[] = [];
 
   get failureCount(): number {
     return this.#failures.length;
-  }
-
-  /** The repeat came right after the request, on the checkpoint before it. */
-  get hasFailedPlainRepeat(): boolean {
-    return this.#failures.some(({ plan }) => plan.kind === "repeat" && plan.story === undefined);
   }
 
   /** Most holds and faults did not reach the job, so it is not tested. */
@@ -42,14 +49,20 @@ export class Findings {
   }
 
   /** An earlier trial of its family has ended like this. */
-  has(plan: TrialPlan, { level, sites }: TrialReview): boolean {
-    const family = familyOf(plan);
-    const alike = this.#known.filter((one) => one.family === family && one.review.level === level);
+  has(trial: NamedPlan, { level, sites }: TrialReview): boolean {
+    const family = familyOf(trial);
+    const alike = this.#seen.filter((one) => one.family === family && one.review.level === level);
     return sites.length > 0 && alike.some(({ review }) => sites.every((site) => review.sites.includes(site)));
   }
 
-  add(plan: TrialPlan, review: TrialReview): void {
-    this.#known.push({ family: familyOf(plan), review });
+  /** It contains a trial that has failed, and nothing else is wrong. */
+  followsFromFailure(trial: NamedPlan, { wrong }: TrialReview): boolean {
+    const explained = this.#failures.filter((one) => contains(trial, one)).flatMap((one) => one.wrong);
+    return wrong.length > 0 && wrong.every((one) => explained.includes(one));
+  }
+
+  add(trial: NamedPlan, review: TrialReview): void {
+    this.#seen.push({ family: familyOf(trial), review });
   }
 
   addFailure(failure: FailedPlan): void {
@@ -61,27 +74,35 @@ export class Findings {
     const { length } = this.#failures;
     this.#failures = this.#failures.filter((one) => one.stillFails());
     if (this.#failures.length === length) return false;
-    this.#known.length = 0;
+    this.#seen.length = 0;
     return true;
   }
 
-  hasFailedLike(plan: TrialPlan): boolean {
-    return this.#failuresLike(plan).length > 0;
+  hasFailedLike(trial: NamedPlan): boolean {
+    return this.#failuresLike(trial).length > 0;
   }
 
-  /** In trials that this request has with itself. */
-  hasFailed(member: string, kinds: readonly TrialPlan["kind"][]): boolean {
-    return kinds.some((kind) => this.#failures.some(({ plan }) => familyOf(plan) === JSON.stringify([kind, [member]])));
+  hasFailed(family: TrialFamily): boolean {
+    return this.#failures.some(({ identity }) => identity.family === family);
   }
 
-  /** One failure is enough where each trial waits for polls or for a timeout. A recipe plays that trial again. */
-  hasEnoughLike(plan: TrialPlan): boolean {
-    const others = this.#failuresLike(plan).filter((one) => one.plan.words !== plan.words);
-    return others.length >= FAILURES_MAX || others.some((one) => one.isSlow || (isInJob(one.plan) && isInJob(plan)));
+  /** One failure is enough where each second play waits for polls. A recipe plays that trial again. */
+  hasEnoughLike(trial: NamedPlan): boolean {
+    const others = this.#failuresLike(trial).filter(({ plan }) => plan.words !== trial.plan.words);
+    return others.length >= FAILURES_MAX || others.some(({ plan }) => isInJob(plan) && isInJob(trial.plan));
   }
 
-  #failuresLike(plan: TrialPlan) {
-    return this.#failures.filter((one) => familyOf(one.plan) === familyOf(plan));
+  /** Even its first play would probably wait for a timeout. */
+  wouldHang(trial: NamedPlan): boolean {
+    const isAlike = (one: NamedPlan): boolean =>
+      familyOf(one) === familyOf(trial) && faultIn(one.plan) === faultIn(trial.plan);
+    return this.#failures.some(
+      (one) => one.isSlow && one.plan.words !== trial.plan.words && (isAlike(one) || contains(trial, one)),
+    );
+  }
+
+  #failuresLike(trial: NamedPlan) {
+    return this.#failures.filter((one) => familyOf(one) === familyOf(trial));
   }
 }
 
@@ -93,13 +114,20 @@ export function hasKill({ steps }: TrialPlan): boolean {
   return steps.some((step) => step.do === "fail" && (step.fault.id === "kill" || step.fault.thenKills));
 }
 
-/** Trials of one family tend to fail for one cause. */
-function familyOf(plan: TrialPlan): string {
-  const { kind, steps } = plan;
+/** The races with each other request count apart. */
+function familyOf({ plan: { kind, steps }, identity }: NamedPlan): string {
   const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
-  return JSON.stringify([
-    kind === "at-once" ? "interleaving" : kind,
-    members,
-    ...(isRaceForLimit(plan) ? ["limit"] : []),
-  ]);
+  return JSON.stringify([identity.family, kind === "repeat", members]);
+}
+
+function faultIn({ steps: [step] }: TrialPlan): string | undefined {
+  return step?.do === "fail" ? step.fault.id : undefined;
+}
+
+/** A retry is a repeat too. An expired lease, or a fault beside a duplicate, is a race with that duplicate too. */
+function contains({ plan, identity: { family, hasDuplicate } }: NamedPlan, part: NamedPlan): boolean {
+  if (part.identity.family === "repeat") return !WITHOUT_REPEAT.includes(family);
+  const isOfJob = plan.steps.flatMap(membersIn).length === 1;
+  if (part.identity.family === "job-race") return family === "lease" && isOfJob;
+  return part.identity.family === "duplicate-race" && (hasDuplicate === true || (family === "lease" && !isOfJob));
 }

@@ -30,10 +30,16 @@ test("a place is left out if its owner ignores it or as a last resort, and never
 test("a failure that turns out to be noise no longer saves trials", () => {
   const findings = new Findings();
   let fails = true;
-  findings.addFailure({ plan: sequenceTrial("repeat", ["A", "A"]), isSlow: false, stillFails: () => fails });
-  expect([findings.dropExplained(), findings.hasFailed("A", ["repeat"])]).toEqual([false, true]);
+  findings.addFailure({
+    plan: sequenceTrial("repeat", ["A", "A"]),
+    identity: { family: "repeat", name: "a repeat" },
+    wrong: [],
+    isSlow: false,
+    stillFails: () => fails,
+  });
+  expect([findings.dropExplained(), findings.hasFailed("repeat")]).toEqual([false, true]);
   fails = false;
-  expect([findings.dropExplained(), findings.hasFailed("A", ["repeat"])]).toEqual([true, false]);
+  expect([findings.dropExplained(), findings.hasFailed("repeat")]).toEqual([true, false]);
 });
 
 test("an expiring key that only one play writes is left out, unless the plays also differ in their work", () => {

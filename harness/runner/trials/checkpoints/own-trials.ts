@@ -59,7 +59,7 @@ export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<v
 }
 
 export async function tryBursts(run: RestoredRun, { isQuick }: Extent): Promise<void> {
-  if (run.hasFailed("interleaving")) return;
+  if (run.hasFailed("duplicate-race")) return;
   const bursts = burstTrials(await handlerOf(run, run.name));
   const { isCostly, restoring } = run.plays;
   await tryAll(run, isQuick && (isCostly || restoring.restarts) ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
@@ -69,7 +69,7 @@ export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void>
   const handler = await handlerOf(run, run.name);
   await tryUnheardWrites(run, handler, extent);
   await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
-  if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled && !run.hasFailed("interleaving"))
+  if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
 }
 

@@ -2,16 +2,18 @@
 import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
 import type { RestoredRoute, TrialEnd, TrialReview } from "../../../model/run/restored.ts";
 import type { RouteJudge } from "../../../model/run/route-judge.ts";
+import type { TrialFamily } from "../../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { redacted } from "../../../model/target/secrets.ts";
+import { identityOf } from "../../../plan/trials/identify-trial.ts";
 import { shortName } from "../../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../../tables/table-rules.ts";
 import { PlayLines } from "../../trace/play-lines.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 import { sendRepeat } from "./final-repeat.ts";
-import type { Findings } from "./findings.ts";
+import type { Findings, NamedPlan } from "./findings.ts";
 import { healerOf } from "./healing.ts";
 import { learnKeptTimes } from "./kept-times.ts";
 import { placeOfStoredWork } from "./late-recovery.ts";
@@ -122,8 +124,8 @@ export class RestoredRun {
     return this.judge.recordsOf(this.record());
   }
 
-  hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
-    return this.findings.hasFailed(this.name, kinds);
+  hasFailed(family: TrialFamily): boolean {
+    return this.findings.hasFailed(family);
   }
 
   /** Throws `ControlLost`. */
@@ -148,9 +150,9 @@ export class RestoredRun {
     if (this.#provenIn < trialPlans.size) await this.control();
   }
 
-  /** Null: it was not reached, or its kind has failed often enough. */
+  /** Null: it was not reached, or a trial like it has run into a timeout. */
   async try(plan: TrialPlan): Promise<Played | null> {
-    return this.findings.hasEnoughLike(plan) ? null : this.turn.play(plan, () => this.#try(plan));
+    return this.findings.wouldHang(this.#named(plan)) ? null : this.turn.play(plan, () => this.#try(plan));
   }
 
   async #try(plan: TrialPlan): Promise<Played | null> {
@@ -166,22 +168,46 @@ export class RestoredRun {
     const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
     if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;
     if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
-    const review = findings.has(plan, first.review) ? first.review : await this.#reviewInFull(first);
-    if (review.level === "note") findings.add(plan, review);
-    const isNew = isWrong(review) && !findings.has(plan, review);
+    const trial = this.#named(plan);
+    const review = this.#isSeen(trial, first.review) ? first.review : await this.#reviewInFull(first);
+    if (review.level === "note") findings.add(trial, review);
+    const mayConfirm = !findings.hasEnoughLike(trial) || this.#failsGate(trial, review);
+    const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
     if (isNew && (await this.#isCausedByAge(plan, first.play))) return this.#try(plan);
+    if (!isNew && this.#isBesideFailure(trial, review)) first.play.end.isUnconfirmed = true;
     const second = isNew ? await this.confirm(plan) : null;
     this.trials.push(first.play.record());
     if (second === null) return { ...first, review };
-    findings.add(plan, second.review);
-    if (isWrong(second.review) || second.play.end.healedBy) findings.add(plan, review);
+    findings.add(trial, second.review);
+    if (isWrong(second.review) || second.play.end.healedBy) findings.add(trial, review);
     // Work that may only be late must not end the search for a failure.
     if (second.review.level === "failure" && !second.play.end.storedIn) {
       const stillFails = (): boolean => this.#review(second.play).level === "failure";
-      findings.addFailure({ plan, isSlow: second.play.isHanging, stillFails });
+      findings.addFailure({ ...trial, wrong: second.review.wrong, isSlow: second.play.isHanging, stillFails });
       stage.trialWatch?.fail(this.record());
     }
     return second;
+  }
+
+  /** A second play would tell nothing new. */
+  #isSeen(trial: NamedPlan, review: TrialReview): boolean {
+    const { findings } = this;
+    return (
+      findings.followsFromFailure(trial, review) || (findings.has(trial, review) && !this.#failsGate(trial, review))
+    );
+  }
+
+  /** It looks wrong where another trial of its family has failed, so it may be the same defect or another one. */
+  #isBesideFailure(trial: NamedPlan, review: TrialReview): boolean {
+    const { findings } = this;
+    return review.wrong.length > 0 && findings.hasFailedLike(trial) && !findings.followsFromFailure(trial, review);
+  }
+
+  /** The other failures of its family are known, and this one would not be. */
+  #failsGate(trial: NamedPlan, review: TrialReview): boolean {
+    const { trialWatch } = this.plays.tools.stage;
+    if (!this.#isBesideFailure(trial, review)) return false;
+    return trialWatch?.isUnknown?.(this.facts.route, trial.identity, review.wrong) ?? false;
   }
 
   /** A play that can be accused: after a control, and with all waits. */
@@ -250,7 +276,7 @@ export class RestoredRun {
       (await placeOfStoredWork(this.plays, { play, ended, review, statements, reviewWith }));
     if (healedBy) play.end.healedBy = healedBy;
     else if (storedIn) play.end.storedIn = storedIn;
-    else if (!this.findings.hasFailedLike(plan))
+    else if (!this.findings.hasFailedLike(this.#named(plan)))
       Object.assign(play.end, await conditionsOf(plan, this.plays, (other) => this.#fails(other)));
   }
 
@@ -277,13 +303,15 @@ export class RestoredRun {
 
   async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const play = await this.plays.begin(plan, options);
+    const trial = this.#named(plan);
+    play.end.identity = trial.identity;
     if (isSecond) play.end.isSecondPlay = true;
     using _ = isSecond ? PlayLines.of(this.plays.tools.stage)?.during(play.trial.marker) : undefined;
     if (!(await takeSteps(play, 0))) return null;
     const isRepeated = this.facts.isScheduled && this.facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd(play, {
       review: () => this.#review(play),
-      isKnown: (one) => this.findings.has(plan, one),
+      isKnown: (one) => this.findings.has(trial, one) || this.findings.followsFromFailure(trial, one),
       scheduled: isRepeated ? this.name : undefined,
       repeat: () => sendRepeat(play, this.plays),
     });
@@ -315,6 +343,11 @@ export class RestoredRun {
     const { agedMs } = play.end;
     if (agedMs !== undefined && isOpen()) await plays.of(this.#review(play).nearest, plan, { agedMs });
     return this.#review(play);
+  }
+
+  #named(plan: TrialPlan): NamedPlan {
+    const requests = Object.fromEntries(this.plays.requests);
+    return { plan, identity: identityOf(plan, { route: this.facts.route, requests }) };
   }
 
   #review(play: Play): TrialReview {

@@ -1,7 +1,7 @@
 /** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
 import { leasePoints, leaseTrial } from "../../../plan/trials/lease-trials.ts";
 import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
-import { handlerOf } from "../checkpoints/own-trials.ts";
+import { handlerOf, tryAll } from "../checkpoints/own-trials.ts";
 import { AGES_MS } from "../checkpoints/play-end.ts";
 import type { RestoredRun } from "../checkpoints/restored-run.ts";
 import type { Phase } from "./journey-route.ts";
@@ -23,8 +23,7 @@ export const tryExpiredLeases: Phase = async ({ run }, { isQuick, triesJob }) =>
     ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
     ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),
   ];
-  // A request that loses the race without a pause would lose it with one too.
-  for (const plan of plans) if (!run.hasFailed("interleaving")) await run.try(plan);
+  await tryAll(run, plans);
 };
 
 /** A service may keep its keys only for minutes. A repeat after that is a new request, and no duplicate. */

@@ -12,7 +12,6 @@ import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "./
 /** A limit that lies further away needs a larger amount. */
 const REPEATS_MAX = { quick: 12, whole: 50 };
 
-/** Another race may have failed for a small cause, while this one passes a limit. */
 export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, route.request, {}, extent);
 
 /** The first request makes a row, such as the invoice of the month. Only later ones can lose an update of it. */
@@ -21,7 +20,7 @@ export const tryLaterRace: Phase = async (route, extent) => {
   const first = (await run.plays.of([run.name])).trial.end.changes;
   const isMade = (place: string): boolean =>
     first.some((one) => one.place === place) && first.every((one) => one.place !== place || one.kind === "insert");
-  if (run.hasFailed("interleaving") || !(await readsWhatItWrites(route, isMade))) return;
+  if (!(await readsWhatItWrites(route, isMade))) return;
   const series = await seriesOf(route, {});
   if (series === null) return;
   const start = { repeats: 1, hasRoom: true } as const;
@@ -33,13 +32,12 @@ export const tryLaterRace: Phase = async (route, extent) => {
 
 /** An order is paid only once, but two orders may be paid from one wallet. */
 export const tryOtherObjects: Phase = async (route, extent) => {
-  const { facts, findings, plays } = route.run;
-  if (facts.repeat?.effect === "runs-again" || route.run.hasFailed("interleaving") || plays.restoring.restarts) return;
+  const { facts, plays } = route.run;
+  if (facts.repeat?.effect === "runs-again" || plays.restoring.restarts) return;
   const [maker, two] = [makerOf(route), await seriesOf(route, { objects: 2 })];
   if (maker === undefined || two === null || !(await shareState(route, two))) return;
-  const failures = findings.failureCount;
   await raceAfter(route, two, { repeats: 0, objects: 2, hasRoom: true }, extent);
-  if (findings.failureCount === failures) await raceForLast(route, maker.request, { objects: mostOf(extent) }, extent);
+  await raceForLast(route, maker.request, { objects: mostOf(extent) }, extent);
 };
 
 /** `withAmount`: the request whose numbers are raised, if no repeat is refused. */

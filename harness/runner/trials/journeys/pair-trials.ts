@@ -28,17 +28,12 @@ const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
 export const tryPairs: Phase = async (route, extent, routes) => {
   const { request } = route;
   const most = PARTNERS_MAX[extent.isQuick ? "quick" : "whole"];
-  // A route that loses the race with itself would lose each other one for the same cause.
-  const isSound = (one: JourneyRequest): boolean =>
+  const isTested = (one: JourneyRequest): boolean =>
     one.answer !== "untested" &&
-    !routes.some(
-      (other) =>
-        other.request.shape === one.shape &&
-        (other.run.hasFailed("repeat", "interleaving") || other.run.facts.notTested),
-    );
-  if (!isSound(request)) return;
+    !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
+  if (!isTested(request)) return;
   const later = laterThan(route).filter(
-    (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isSound(one),
+    (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one),
   );
   const near = later
     .filter((one) => closeness(request, one) > 0)
@@ -52,7 +47,7 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     (one, at, all) => one.changes.length > 0 && all.findIndex(({ shape }) => shape === one.shape) === at,
   );
   const aimed = writers.flatMap(
-    (other) => (other.route !== request.route && isSound(other) && aimedAt(request, other)) || [],
+    (other) => (other.route !== request.route && isTested(other) && aimedAt(request, other)) || [],
   );
   for (const other of aimed.slice(0, most)) await tryRace(route, other, extent);
   const sibling = (await siblingsOf(route))?.(1);

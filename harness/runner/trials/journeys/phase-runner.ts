@@ -78,9 +78,7 @@ export class PhaseRunner {
     return keepsTurn || this.#agenda.slow.has(run.name) ? Infinity : TURN_MS;
   }
 
-  /** After a plain repeat has failed, every other trial would show the same. */
   #gets({ isBasic }: ListedPhase, { run }: JourneyRoute): boolean {
-    if (run.findings.hasFailedPlainRepeat) return false;
     return isBasic || !this.#isQuick || !(run.writesOnlyRecords || run.plays.isCostly);
   }
 

@@ -1,6 +1,7 @@
 /** How the last request of a trial differs from the one that first used its key. */
-import { olderMemberFacts } from "../../model/run/older-files.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import { olderMemberFacts } from "./older-files.ts";
+import type { RelatedTrial } from "./related.ts";
+import type { RestoredRoute } from "./restored.ts";
 
 export type KeyUse =
   | { readonly by: "payload"; readonly field: string }
@@ -10,7 +11,10 @@ export type KeyUse =
   | { readonly by: "route"; readonly route: string };
 
 /** Undefined: the trial tries no other use of a key. */
-export function keyUseIn({ restored }: RestoredGroup, { kind, sent }: RestoredTrial): KeyUse | undefined {
+export function keyUseIn(
+  { restored }: { readonly restored: Pick<RestoredRoute, "route" | "requests"> },
+  { kind, sent }: Pick<RelatedTrial, "kind" | "sent">,
+): KeyUse | undefined {
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
   if (kind !== "variation" || member === undefined) return undefined;
   const { otherField: field } = restored.requests?.[member] ?? olderMemberFacts(member);

@@ -1,0 +1,101 @@
+/**
+ * The known failures of journeys. An entry covers its trials on its route, as long as nothing else ends wrong. A whole
+ * run plays more trials than a quick one, so a trial that was never played is covered if it does the same harm.
+ */
+import { raceWith } from "../model/run/trial-identity.ts";
+import { placeOfWrong } from "../model/run/wrong-place.ts";
+import type { KnownFailure, KnownFile } from "./known-file.ts";
+import type { Report } from "./report.ts";
+import type { ReportedTrial } from "./reported-route.ts";
+import { isSameRace, RACES } from "./routes/same-race.ts";
+
+export interface RouteTrial extends ReportedTrial {
+  readonly route: string;
+}
+
+/** What ends wrong in this trial, and what no entry covers. */
+export function unknownIn(trial: RouteTrial, files: readonly KnownFile[]): readonly string[] {
+  const { route, name, family, wrong = [] } = trial;
+  const entries = files.flatMap(({ failures }) => failures).filter(({ trials }) => trials);
+  const ofRoute = entries.filter(({ operation }) => operation === route);
+  const own = ofRoute.filter(({ trials }) => trials?.includes(name));
+  const followsFrom = ({ operation = "", family: ofEntry, wrong: known }: KnownFailure): boolean =>
+    ofEntry !== undefined &&
+    isSameRace(trial, { route: operation, family: ofEntry, wrong: known }) &&
+    !wasTried(operation === route ? trial : mirrored(trial), files);
+  if (own.length === 0 && entries.some(followsFrom)) return [];
+  const covering = wasTried(trial, files) ? own : [...own, ...ofRoute.filter((one) => one.family === family)];
+  return wrong.filter((one) => !covering.some((entry) => covers(entry, one)));
+}
+
+/** One entry for each trial that has failed, or that looked wrong beside a failure of its family. */
+export function trialFailuresIn({ invariants, routes = [] }: Report): readonly KnownFailure[] {
+  const violations = invariants.flatMap((one) =>
+    one.verdict === "fail" && one.level === "must" ? one.violations : [],
+  );
+  return violations.flatMap(({ invariant, scenario, harm, route }) => {
+    if (!route?.identity?.wrong) return [];
+    const { identity, disturbance: cause, name: operation } = route;
+    const others = (routes.find((one) => one.route === operation)?.trials ?? []).filter(
+      ({ family, wrong }) => family === identity.family && wrong,
+    );
+    return [identity, ...others].map(({ family, name, wrong = [], mayVary }, index) => ({
+      invariant,
+      operation,
+      ...(index === 0 && { place: route.places[0], harm }),
+      cause,
+      family,
+      trials: [name],
+      wrong,
+      ...(mayVary && { mayVary }),
+      scenarios: [scenario],
+    }));
+  });
+}
+
+/** By route: the trials that its entries would cover if they had not been played. */
+export function triedIn(report: Report, failures: readonly KnownFailure[]): NonNullable<KnownFile["tried"]> {
+  const played = playedIn(report);
+  const all = [...played, ...played.filter(({ partner }) => partner).map(mirrored)];
+  const mayCover = ({ family }: KnownFailure, trial: RouteTrial): boolean =>
+    family === trial.family ||
+    (family !== undefined && RACES.includes(family) && RACES.indexOf(family) < RACES.indexOf(trial.family));
+  const tried: Record<string, string[]> = {};
+  for (const trial of all)
+    if (failures.some((one) => one.operation === trial.route && mayCover(one, trial)))
+      tried[trial.route] = [...(tried[trial.route] ?? []), exactNameOf(trial)];
+  return tried;
+}
+
+export function playedIn({ routes = [] }: Report): readonly RouteTrial[] {
+  return routes.flatMap(({ route, trials = [] }) => trials.map((one) => ({ ...one, route })));
+}
+
+/** The run has played one of its trials, and none of them has done any of its harm. */
+export function isFixedIn(report: Report, entry: KnownFailure): boolean {
+  const { operation, trials = [] } = entry;
+  const isStillWrong = (now: KnownFailure): boolean =>
+    now.operation === operation &&
+    (now.trials ?? []).some((name) => trials.includes(name)) &&
+    (now.wrong ?? []).some((one) => covers(entry, one));
+  const isPlayed = playedIn(report).some(({ route, name }) => route === operation && trials.includes(name));
+  return isPlayed && !trialFailuresIn(report).some(isStillWrong);
+}
+
+function covers({ wrong, mayVary }: KnownFailure, found: string): boolean {
+  return Boolean(wrong?.includes(found) || mayVary?.includes(placeOfWrong(found)));
+}
+
+function wasTried(trial: RouteTrial, files: readonly KnownFile[]): boolean {
+  const lists = files.flatMap(({ tried }) => (tried?.[trial.route] ? [tried[trial.route]] : []));
+  return lists.length === 0 || lists.some((names) => names?.includes(exactNameOf(trial)));
+}
+
+/** The same race, as its other route has it. */
+function mirrored({ route, partner = route }: RouteTrial): RouteTrial {
+  return { ...raceWith(route), route: partner };
+}
+
+function exactNameOf({ name, nth }: ReportedTrial): string {
+  return nth === undefined ? name : `${name} #${nth}`;
+}
