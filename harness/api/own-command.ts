@@ -15,7 +15,18 @@ export interface Caller {
 }
 
 export function ownCommand(
-  command: "run" | "explore" | "fuzz" | "replay" | "bench" | "load" | "check" | "client" | "stutter" | "init" = "run",
+  command:
+    | "run"
+    | "explore"
+    | "fuzz"
+    | "replay"
+    | "bench"
+    | "load"
+    | "check"
+    | "client"
+    | "stutter"
+    | "init"
+    | "known" = "run",
   caller = currentCaller(),
 ): string {
   if (caller.env["npm_lifecycle_event"] === "start") {

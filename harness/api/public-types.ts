@@ -95,7 +95,7 @@ export interface RunOptions extends ExploreOptions {
   readonly except?: readonly string[] | undefined;
   /** How long a request waits for its response. Default: 10 s. */
   readonly timeoutMs?: number | undefined;
-  /** Paths of earlier report.json files. Violations that they have do not count against `passed`. */
+  /** Paths of reports or known files, beside `known` of the target. Their violations do not count against `passed`. */
   readonly known?: readonly string[] | undefined;
   /** Fails also on harm that the target documents as a limit. */
   readonly failOnLimits?: boolean | undefined;

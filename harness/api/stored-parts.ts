@@ -10,7 +10,7 @@ import { readReport } from "./reports/report-file.ts";
 import { saveReports } from "./reports/save-reports.ts";
 import type { FinishedRun } from "./run/finished-run.ts";
 import { saveWhole, type WholeRun, wholeOf } from "./run/whole-run.ts";
-import { storedRun } from "./stored-run.ts";
+import { type StoredRun, storedRun } from "./stored-run.ts";
 
 const HISTORY = "history.ndjson";
 
@@ -31,7 +31,7 @@ export async function partsBeside(history: string): Promise<Whole["parts"]> {
 export async function storedWhole(
   folder: string,
   progress: Pick<Progress, "computing">,
-  compared = (report: Report): Report => report,
+  compared = async ({ report }: StoredRun): Promise<Report> => report,
 ): Promise<WholeRun | null> {
   const places = await partsBeside(join(folder, HISTORY));
   const finished: FinishedRun[] = [];
@@ -40,7 +40,7 @@ export async function storedWhole(
     if (place.result === "untested" || (finished.length > 0 && !existsSync(join(directory, HISTORY)))) break;
     const { report: found, judgement } = await storedRun(join(directory, HISTORY), progress);
     if (judgement === null) throw new Failure("usage", `${directory}: found the history of a client, expected a part`);
-    const report = compared(found);
+    const report = await compared({ report: found, judgement });
     finished.push({ report, judgement, directory, result: resultOf(report) });
   }
   const [first, ...others] = finished;

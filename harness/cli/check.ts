@@ -2,13 +2,16 @@
 
 import { dirname, resolve } from "node:path";
 import { Command } from "commander";
-import { knownReports } from "../api/failures/known-reports.ts";
+import { knownFiles, withKnown } from "../api/failures/known-reports.ts";
 import { ownCommand } from "../api/own-command.ts";
 import { historyAt, partsBeside, saveStoredWhole, storedWhole } from "../api/stored-parts.ts";
-import { storedRun } from "../api/stored-run.ts";
+import { type StoredRun, storedRun } from "../api/stored-run.ts";
+import { targetOfReport } from "../api/target/target-of-report.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { shellWord } from "../core/shell-word.ts";
+import { reportOf } from "../report/make-report.ts";
+import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/failures/known-text.ts";
 import { seeSignals } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
@@ -27,14 +30,16 @@ interface Options {
 export function checkCommand(): Command {
   return new Command("check")
     .argument("<history>", "a history.ndjson of an earlier run, or its report folder for all its parts")
-    .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
+    .option("--known <file>", "also accept the failures in this report.json or known file (repeatable)", collect)
     .option("--json", "print report.json instead of the readable report")
     .option("--report-dir <path>", "also write the reports to this folder", folderPath)
     .action(check);
 }
 
 async function check(given: string, { known, json, reportDir }: Options): Promise<void> {
-  const compared = await knownReports(known);
+  // A wrong path must cost no time.
+  await knownFiles(known);
+  const compared = (stored: StoredRun) => withKnownOfTarget(stored, known);
   const progress = progressOn(process.stderr);
   const directory = reportDir === undefined ? null : resolve(reportDir);
   const whole = await storedWhole(given, progress, compared).finally(progress.end);
@@ -50,13 +55,19 @@ async function check(given: string, { known, json, reportDir }: Options): Promis
   }
   const path = historyAt(given);
   const { report: found, judgement } = await storedRun(path, progress).finally(progress.end);
-  const report = compared(found);
+  const report = await compared({ report: found, judgement });
   const notice = await otherPartsNotice(path);
   const saving = directory === null ? seeSignals() : writeReports(report, judgement, directory, path);
   // A full disk must not hide the result.
   const exitCode = await saving.then(() => exitCodeOf(resultOf(report)), reportFailure);
   printReport(report, judgement, { json, directory, notice, exitCode });
   process.exitCode = exitCode;
+}
+
+async function withKnownOfTarget({ report, judgement }: StoredRun, paths: Options["known"]): Promise<Report> {
+  const known = await knownFiles(paths, await targetOfReport(report));
+  const hasRoutes = judgement?.history.run?.groupKinds?.includes("journey");
+  return withKnown(judgement && known && hasRoutes ? reportOf(judgement, known) : report, known);
 }
 
 async function otherPartsNotice(history: string): Promise<string | null> {

@@ -74,8 +74,8 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: "known",
     group: "Work on a failure",
-    usage: "<reports...>",
-    description: "print a short file of accepted failures, for --known",
+    usage: "[options] [reports...]",
+    description: "accept the failures of a run, so that only new ones fail",
     load: async () => (await import("./known.ts")).knownCommand(),
   },
   {

@@ -1,19 +1,43 @@
-/** `idemproof known <report.json...>`: prints the failures of reports as a short file for `--known`. */
+/** `idemproof known [report.json...]`: prints the failures of reports as a short file, or saves it for the target. */
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Command } from "commander";
+import { saveKnown } from "../api/failures/save-known.ts";
 import { readKnown } from "../api/reports/report-file.ts";
+import { escaped } from "../core/escaped.ts";
+import { Failure } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
 import { knownFileOf } from "../report/known.ts";
 import { type KnownFile, knownFileText } from "../report/known-file.ts";
 import type { Report } from "../report/report.ts";
 
+export const LATEST_REPORT = "reports/latest/report.json";
+
 export function knownCommand(): Command {
   return new Command("known")
-    .argument("<reports...>", "the report.json of one or more runs, or files that this command printed")
-    .action(async (paths: readonly string[]) => {
-      process.stdout.write(knownFileText(knownFileOf((await Promise.all(paths.map(withOtherParts))).flat())));
-    });
+    .argument(
+      "[reports...]",
+      `the report.json of one or more runs, or files that this command printed (default: ${LATEST_REPORT})`,
+    )
+    .option("--save", "write the file beside the target file, and name it there; keeps notes and what was not tested")
+    .action(known);
+}
+
+async function known(given: readonly string[], { save }: { readonly save?: boolean }): Promise<void> {
+  if (given.length === 0 && !existsSync(LATEST_REPORT))
+    throw new Failure(
+      "usage",
+      `${LATEST_REPORT}: found no such file. Run your target first, or give the path of a report.json`,
+    );
+  const files = (await Promise.all((given.length > 0 ? given : [LATEST_REPORT]).map(withOtherParts))).flat();
+  if (!save) return void process.stdout.write(knownFileText(knownFileOf(files)));
+  const reports = files.filter((one) => "verdict" in one);
+  if (reports.length < files.length)
+    throw new Failure(
+      "usage",
+      "--save: found a file of known failures, expected only reports. List such a file in `known` of the target file",
+    );
+  for (const line of await saveKnown(reports)) process.stdout.write(`${escaped(line)}\n`);
 }
 
 /** The first report of a target file with several parts stands for all of them. */

@@ -16,6 +16,7 @@ import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { addSizeOptions, folderPath } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
+import { knownNotice } from "./output/known-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { showVerdict } from "./output/verdict.ts";
 import { forUpdate, updateRoutes } from "./update-routes.ts";
@@ -48,7 +49,7 @@ export function runCommand(): Command {
     .option("--bail", "end the run at the first failure, and write its reports")
     .option("--no-minimise", "after a failure, do not search for the fewest steps that still fail")
     .addOption(new Option("--no-minimize").hideHelp())
-    .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
+    .option("--known <file>", "also accept the failures in this report.json or known file (repeatable)", collect)
     .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")
     .option(
       "--keep",
@@ -111,7 +112,7 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
         json,
         directory: resolve(options.reportDir),
         isNarrowed,
-        notice,
+        notice: [notice, knownNotice(parts[0], whole, options.reportDir)].filter(Boolean).join("\n"),
         open: options.open,
       });
     },

@@ -1,21 +1,44 @@
-/** `--known`: compares a run with reports that a team keeps, and fails it only for what they do not have. */
+/** `--known` and the key `known`: compares a run with the failures that a team accepts, and fails it only for others. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import type { TargetFile } from "../../model/target/target.ts";
 import { comparedWith, knownFileOf } from "../../report/known.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
+import { ownCommand } from "../own-command.ts";
 import { readKnown } from "../reports/report-file.ts";
+import { shownPath } from "../reports/shown-path.ts";
 
-/** Reads the reports before the run begins, so that a wrong path costs no time. */
-export async function knownReports(paths: readonly string[] | undefined): Promise<(report: Report) => Report> {
-  const earlier = paths && (await Promise.all(paths.map(readKnown)));
-  return (report) => withKnown(report, earlier);
+/** A target file, as far as it names known failures. */
+export interface KnowingTarget {
+  readonly directory: string;
+  readonly file: Pick<TargetFile, "known">;
 }
 
-/** In their short form, which a shard stores for `merge`. */
-export async function knownFiles(paths: readonly string[] | undefined): Promise<KnownFile[] | undefined> {
-  const earlier = paths && (await Promise.all(paths.map(readKnown)));
-  return earlier?.map((one) => ("verdict" in one ? knownFileOf([one]) : one));
+/**
+ * Those of the target, and then those of `--known`, in the short form that a shard stores for `merge`. Read them before
+ * the run begins, so that a wrong path costs no time.
+ */
+export async function knownFiles(
+  paths: readonly string[] | undefined,
+  target?: KnowingTarget,
+): Promise<KnownFile[] | undefined> {
+  const ofTarget = target ? knownPathsOf(target) : [];
+  const missing = ofTarget.find((path) => !existsSync(path));
+  if (missing !== undefined)
+    throw new Failure(
+      "usage",
+      `${missing}: found no such file, expected the failures that \`known\` in the target file names. Restore the file. Or remove that key, run again, and save the failures with \`${ownCommand("known")} --save\``,
+    );
+  const earlier = await Promise.all([...ofTarget, ...(paths ?? [])].map(readKnown));
+  return earlier.length === 0 ? undefined : earlier.map((one) => ("verdict" in one ? knownFileOf([one]) : one));
 }
 
-export function withKnown(report: Report, earlier: readonly (Report | KnownFile)[] | undefined): Report {
+export function knownPathsOf({ directory, file }: KnowingTarget): readonly string[] {
+  return [file.known ?? []].flat().map((path) => shownPath(resolve(directory, path)));
+}
+
+export function withKnown(report: Report, earlier: readonly KnownFile[] | undefined): Report {
   return earlier === undefined ? report : { ...report, known: comparedWith(report, earlier) };
 }

@@ -46,7 +46,7 @@ export async function mergePart(
   const shards = shardsOf(starts, shard.count);
   const scenarios = countedScenarios(starts, plan.failOnLimits);
   const judgement = judgementOf(starts, scenarios, shard.count);
-  const labelled = withViolationsOfShards(reportOf(judgement), scenarios, directory);
+  const labelled = withViolationsOfShards(reportOf(judgement, plan.known), scenarios, directory);
   const plain = withScenarios(withoutLabels(labelled, starts), await unrunScenarios(part, shards, scenarios));
   const notes = [...new Set([...shardsNotes(shards), ...notesOf(bestStarts(starts)), ...plain.notes])];
   const facts = judgement.history.run === null && { target: settings["target"] ?? "unknown", startedAt };

@@ -73,7 +73,7 @@ interface BegunWork extends Work {
 export async function runTarget(whole: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
   const choices = withSharedSeed(given);
   const all = partsWithRoutes(whole, routeTexts(given.route));
-  const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known) };
+  const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known, whole[0].target) };
   const parts = partsWithScenarios(all, work.scenarios);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const shard = await beginRunShard(parts, work, choices);
@@ -193,7 +193,7 @@ async function runOnce(
   const { bail = false, failOnLimits = false } = choices;
   const watch = new FailureWatch({ bail, failOnLimits, known }, progress);
   const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {
-    const found = withKnown(reportOf(judgement), known);
+    const found = withKnown(reportOf(judgement, known), known);
     const called = part.source === null ? withRepeatCalls(found, (one) => runCall(choices, size.seed, one)) : found;
     const { report, result } = concluded(called, failOnLimits);
     if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
@@ -209,7 +209,7 @@ async function runOnce(
       choices.route?.length && !part.target.isRelated
         ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
         : [],
-    knowsFailures: Boolean(choices.known?.length),
+    knowsFailures: known !== undefined,
     minimises: (judged) =>
       (choices.minimise ?? minimisesByDefault()) &&
       (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),

@@ -3,7 +3,7 @@
  */
 
 import { join, resolve } from "node:path";
-import { knownReports } from "../../api/failures/known-reports.ts";
+import { knownFiles, withKnown } from "../../api/failures/known-reports.ts";
 import { version } from "../../api/package.ts";
 import { saveReports } from "../../api/reports/save-reports.ts";
 import { saveThenShow } from "../../api/reports/save-then-show.ts";
@@ -24,7 +24,7 @@ import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 /** Returns the exit code. */
 export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, options: ProgramOptions): Promise<number> {
   const run = narrowed(whole, options);
-  const compared = await knownReports(options.known);
+  const known = await knownFiles(options.known);
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const directory = resolve(options.reportDir);
@@ -36,7 +36,7 @@ export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, opt
     signal,
     onScenario: progress.scenario,
   });
-  const report = await saveThenShow(compared(await running.finally(progress.end)), {
+  const report = await saveThenShow(withKnown(await running.finally(progress.end), known), {
     signal,
     withoutPass,
     save: (found) => saveReports(found, null, directory),

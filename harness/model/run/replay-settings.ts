@@ -61,12 +61,12 @@ export type DirectSource = Extract<Source, { kind: "direct" }>;
 
 /**
  * Hash of a target's description as its author wrote it, so that a later release may add keys with defaults.
- * The target's name, the callers' secrets, the sandbox, and the addresses of a running target do not matter. Order
+ * The target's name, the callers' secrets, the sandbox, the known failures, and the addresses of a running target do not matter. Order
  * does: plans go through callers, operations, and fields in the order of the file.
  */
 export function digestOf({ file, written }: DescribedTarget): string {
   const places = { urls: amountOf(written["urls"]), http2: amountOf(written["http2"]) };
-  return hashOf({ ...written, name: "", ...places }, file);
+  return hashOf({ ...written, name: "", known: undefined, ...places }, file);
 }
 
 /** Whether a target is described as it was when its run was planned. */

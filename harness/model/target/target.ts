@@ -146,6 +146,13 @@ export const targetSchema = z
       .array(limit)
       .optional()
       .describe("Harms that the publisher documents. They are reported, and fail a run only with `--fail-on-limits`"),
+    known: z
+      .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
+      .meta({ title: "a path or a list of paths" })
+      .optional()
+      .describe(
+        "The file of accepted failures, such as `known.json`, or a list of such files. Paths start at the folder of this file. `run`, `check`, and `merge` then fail only for new failures. `idemproof known --save` writes it",
+      ),
     size: z
       .enum(SIZE_NAMES)
       .optional()

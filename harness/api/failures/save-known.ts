@@ -1,0 +1,87 @@
+/** `idemproof known --save`: writes the failures of a run beside its target file, and names them in that file. */
+import { existsSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { counted } from "../../core/counted.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { comparedWith } from "../../report/known.ts";
+import { type KnownFailure, type KnownFile, knownFileText } from "../../report/known-file.ts";
+import type { Report } from "../../report/report.ts";
+import { updatedKnown } from "../../report/updated-known.ts";
+import { withKnownKey } from "../../target-file/known-key.ts";
+import { ownCommand } from "../own-command.ts";
+import { shownPath } from "../reports/shown-path.ts";
+import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
+import { knownFiles, knownPathsOf } from "./known-reports.ts";
+
+const FILE_NAME = "known.json";
+
+/** Resolves to the lines that say what has changed. Of several files in `known`, it writes the first. */
+export async function saveKnown(reports: readonly Report[]): Promise<readonly string[]> {
+  const target = await targetOf(reports);
+  const [path = shownPath(join(target.directory, FILE_NAME)), ...further] = knownPathsOf(target);
+  const [old] = (existsSync(path) && (await knownFiles([path]))) || [];
+  const others = (await knownFiles(further)) ?? [];
+  const { file, fixed, untested } = updatedKnown(old, reports, others);
+  const isNeeded = old !== undefined || target.file.known !== undefined || file.failures.length > 0;
+  if (!isNeeded) return ["the run has no failure, so nothing was saved"];
+  await write(path, knownFileText(file));
+  return [
+    ...file.failures
+      .filter((one) => !untested.some((then) => nameOf(then) === nameOf(one)))
+      .map((one) => `known: ${nameOf(one)}`),
+    ...new Set(untested.map((one) => `kept, because the run did not test it: ${nameOf(one)}`)),
+    ...new Set(fixed.map((one) => `removed, because it is fixed: ${nameOf(one)}`)),
+    `wrote ${counted(file.failures.length, "known failure")} to ${path}`,
+    ...(target.file.known === undefined ? [await addKey(target)] : []),
+    ...undecidedLines(reports, [file, ...others]),
+  ];
+}
+
+async function targetOf(reports: readonly Report[]): Promise<FoundTarget> {
+  const found = await Promise.all(reports.map(targetOfReport));
+  const [first] = found;
+  if (first && found.every((one) => one?.directory === first.directory)) return first;
+  const other = `Or use \`${ownCommand("known")} <report.json> > ${FILE_NAME}\`, and then \`--known ${FILE_NAME}\``;
+  const names = [...new Set(reports.map(({ target }) => target))].join(", ");
+  throw new Failure(
+    "usage",
+    `--save: found no target file for ${names}, expected the reports of one such file. Save in the folder in which the run was started. ${other}`,
+  );
+}
+
+async function addKey({ path }: FoundTarget): Promise<string> {
+  const bytes = withKnownKey(await readFile(path), FILE_NAME);
+  if (bytes === undefined)
+    throw new Failure(
+      "usage",
+      `${path}: wrote ${FILE_NAME}, but cannot edit this file. Add \`known: ${FILE_NAME}\` to it`,
+    );
+  await write(path, bytes);
+  return `added \`known: ${FILE_NAME}\` to ${path}. Commit both files`;
+}
+
+async function write(path: string, content: string | Buffer): Promise<void> {
+  await writeFile(path, content).catch((error: unknown) => {
+    throw new Failure("usage", `${path}: the file cannot be written (${messageOf(error)})`, { cause: error });
+  });
+}
+
+function undecidedLines(reports: readonly Report[], files: readonly KnownFile[]): readonly string[] {
+  const isOpen = reports.some((report) => comparedWith(report, files).result === "inconclusive");
+  return [
+    ...new Set(reports.flatMap(({ reasons }) => reasons.map((reason) => `accepted as inconclusive: ${reason}`))),
+    ...(isOpen
+      ? ["the run left something untested, which is never accepted. If the next one does too, it exits with 3"]
+      : []),
+  ];
+}
+
+function nameOf({ invariant, operation, place, cause, trials, wrong = [], scenarios }: KnownFailure): string {
+  if (trials === undefined)
+    return place === undefined
+      ? `${invariant} in ${scenarios.join(", ")}${operation === undefined ? "" : `, ${operation}`}`
+      : `${operation}, at ${place} (${cause ?? "any trial"})`;
+  const more = trials.length > 1 ? ` and ${counted(trials.length - 1, "more trial")}` : "";
+  return `${operation} with ${trials[0]}${more} (${wrong.join(", ")})`;
+}

@@ -1,0 +1,26 @@
+/** Tells the owner of a service that fails for the first time how to get a gate that passes. */
+import { join, resolve, sep } from "node:path";
+import { ownCommand } from "../../api/own-command.ts";
+import { packageRoot } from "../../api/package.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
+import type { WholeRun } from "../../api/run/whole-run.ts";
+import type { TargetPart } from "../../api/target/target-parts.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { LATEST_REPORT } from "../known.ts";
+
+/** Null: the target is not the user's own file, it has known failures, or accepting this run would not make one pass. */
+export function knownNotice({ source, target }: TargetPart, { parts }: WholeRun, reportDir: string): string | null {
+  const reports = parts.map(({ report }) => report);
+  const isOwn = source?.kind === "file" && !target.directory.startsWith(join(packageRoot, "targets") + sep);
+  const isWhole = reports.every(
+    ({ ending, shard, known, failsOnLimits, routes = [], scenarios }) =>
+      ending === "done" &&
+      !(shard || known || failsOnLimits) &&
+      !routes.some(({ obstacles }) => obstacles) &&
+      !scenarios.some(({ skipKind }) => skipKind === "bail"),
+  );
+  if (!isOwn || !isWhole || !reports.some(({ verdict }) => verdict === "fail")) return null;
+  const report = resolve(reportDir, "report.json");
+  const argument = report === resolve(LATEST_REPORT) ? "" : ` ${shellWord(shownPath(report))}`;
+  return `to accept these failures for now, and fail only on new ones: ${ownCommand("known")} --save${argument}`;
+}

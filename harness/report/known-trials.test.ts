@@ -1,0 +1,132 @@
+import { expect, test } from "vitest";
+import { type RouteSketch, reportOfRoutes } from "../dev/testing/route-sketch.ts";
+import { row } from "../dev/testing/trial-sketch.ts";
+import { raceWith, type TrialIdentity } from "../model/run/trial-identity.ts";
+import { comparedWith, knownFileOf } from "./known.ts";
+import { type KnownFile, knownFileSchema, knownFileText } from "./known-file.ts";
+import { knownLines } from "./reporters/failures/known-text.ts";
+import { toldCauses } from "./reporters/failures/told-causes.ts";
+import { updatedKnown } from "./updated-known.ts";
+
+const [PAY, SHIP] = ["POST /pay", "POST /ship"];
+const REPEAT = { family: "repeat", name: "a repeat" } as const;
+const DUPLICATE = { family: "duplicate-race", name: "a race with its duplicate" } as const;
+const ERROR = { family: "fault", name: "an error at a write to orders" } as const;
+const KILL = { family: "fault", name: "a kill before a commit of orders" } as const;
+const PAYLOAD = { family: "other-payload", name: "its key with another amount" } as const;
+const USER = { family: "other-user", name: "the key of another user" } as const;
+const TABLES = ["orders", "mails"];
+
+/** A clean request adds a row to each table. This trial adds a second one to those that are `doubled`. */
+function played(identity: TrialIdentity, doubled: readonly string[] = ["orders"], route = PAY): RouteSketch {
+  const changes = { once: TABLES.map((one) => row(one)), found: [...TABLES, ...doubled].map((one) => row(one)) };
+  return { route, changes, end: { identity }, trial: { kind: identity === REPEAT ? "repeat" : "interleaving" } };
+}
+
+const right = (identity: TrialIdentity, route = PAY) => played(identity, [], route);
+const burst = (doubled: readonly string[]): RouteSketch => ({
+  ...played(DUPLICATE, doubled),
+  trial: { kind: "at-once" },
+});
+const older = (one: RouteSketch): RouteSketch => ({ ...one, end: {} });
+const fileOf = (routes: readonly RouteSketch[]): KnownFile =>
+  knownFileSchema.parse(JSON.parse(knownFileText(knownFileOf([reportOfRoutes(routes)]))));
+const compared = (then: readonly RouteSketch[], now: readonly RouteSketch[]) =>
+  comparedWith(reportOfRoutes(now), [fileOf(then)]);
+
+test.each<[string, RouteSketch[], RouteSketch[]]>([
+  ["another use of the key", [played(PAYLOAD)], [played(PAYLOAD), played(USER)]],
+  ["a fault that was right before", [played(ERROR), right(KILL)], [played(ERROR), played(KILL)]],
+  ["a fault that was not played, with another harm", [played(ERROR)], [played(KILL, ["mails"])]],
+  ["a further table in the same trial", [played(ERROR)], [played(ERROR, TABLES)]],
+  ["a table that only another trial has harmed", [played(ERROR), played(KILL, TABLES)], [played(ERROR, TABLES)]],
+  ["the same trial on another route", [played(ERROR)], [played(ERROR, ["orders"], SHIP)]],
+  [
+    "a race with another route that was right before",
+    [played(DUPLICATE), right(raceWith(PAY), SHIP)],
+    [played(DUPLICATE), played(raceWith(PAY), ["orders"], SHIP)],
+  ],
+])("%s is new", (_, then, now) => {
+  expect(compared(then, then)).toEqual({ result: "pass", new: [], fixed: [] });
+  expect(compared(then, now)).toMatchObject({ result: "fail", new: [{ trial: now.at(-1)?.end?.identity?.name }] });
+});
+
+test.each<[string, RouteSketch[], RouteSketch[]]>([
+  ["the same fault at a statement that has moved", [played({ ...ERROR, nth: 2 }), right(ERROR)], [played(ERROR)]],
+  ["a fault that only a whole run plays, with the same harm", [played(ERROR)], [played(ERROR), played(KILL)]],
+  ["a part of the harm", [played(ERROR, TABLES)], [played(ERROR)]],
+  ["a burst after a held interleaving", [played(DUPLICATE)], [burst(["orders"])]],
+  ["a burst that doubles another of its writes", [burst(["orders"])], [burst(TABLES)]],
+  ["a new race with a route that lacks a lock", [played(DUPLICATE)], [played(raceWith(PAY), TABLES, SHIP)]],
+])("%s is known", (_, then, now) => {
+  expect(compared(then, now)).toMatchObject({ result: "pass", new: [] });
+});
+
+test("a trial that looked like a failure beside it is accepted without a second play", () => {
+  const then = [played(ERROR), { ...played(KILL), end: { identity: KILL, isUnconfirmed: true } } as const];
+  expect(fileOf(then).failures).toMatchObject([{ trials: [KILL.name, ERROR.name], wrong: ["orders: extra"] }]);
+  expect(compared(then, [played(KILL)]).result).toBe("pass");
+});
+
+test("a failure is fixed only if one of its trials was played", () => {
+  expect([right(ERROR), right(KILL)].map((now) => compared([played(ERROR)], [now]).fixed.length)).toEqual([1, 0]);
+});
+
+test("a new failure has a cause of its own, although the report would join it with a known one", () => {
+  const [known, now] = [[fileOf([played(ERROR), right(KILL)])], [played(ERROR), played(KILL)]];
+  expect(reportOfRoutes(now).causes).toHaveLength(1);
+  const report = reportOfRoutes(now, [], known);
+  const causes = toldCauses({ ...report, known: comparedWith(report, known) });
+  expect(causes.map(({ lead, isKnown }) => [lead.route?.identity?.name, isKnown])).toEqual([
+    [KILL.name, false],
+    [ERROR.name, true],
+  ]);
+});
+
+test("a route that only races with one without a lock is not blamed", () => {
+  const { causes, routes } = reportOfRoutes([played(raceWith(PAY), TABLES, SHIP), played(DUPLICATE)]);
+  expect(causes).toHaveLength(1);
+  expect(routes).toMatchObject([{ reason: `it has a part in the failure of ${PAY}` }, { result: "fail" }]);
+});
+
+test("a file of an earlier release covers what it did, and the run says how to sharpen it", () => {
+  const report = reportOfRoutes([played(PAYLOAD), played(USER)]);
+  const known = comparedWith(report, [fileOf([older(played(PAYLOAD))])]);
+  expect(known.result).toBe("pass");
+  expect(knownLines({ ...report, known })[0]).toContain("`idemproof known --save` sharpens");
+  expect(compared([played(PAYLOAD)], [older(played(PAYLOAD))])).toEqual({ result: "pass", new: [], fixed: [] });
+});
+
+test("a file of an earlier release covers the trials that its failure has ended, as long as that one fails", () => {
+  const resultBeside = (repeat: RouteSketch) =>
+    compared([older(played(REPEAT))], [repeat, played(KILL, TABLES)]).result;
+  expect([played(REPEAT), right(REPEAT)].map(resultBeside)).toEqual(["pass", "fail"]);
+});
+
+function savedOver(then: readonly RouteSketch[], now: readonly RouteSketch[]) {
+  const old = fileOf(then);
+  const failures = old.failures.map((one) => ({ ...one, note: `ticket of ${one.operation}` }));
+  return updatedKnown({ ...old, failures }, [reportOfRoutes(now)]);
+}
+
+test("saving sharpens an entry of an earlier release, and keeps its note", () => {
+  expect(savedOver([older(played(USER))], [played(USER)]).file.failures).toMatchObject([
+    { trials: [USER.name], note: `ticket of ${PAY}` },
+  ]);
+});
+
+test("saving removes what is fixed, and keeps the routes and the trials that the run did not test", () => {
+  const then = [played(USER), played(ERROR), played(KILL), played(ERROR, ["orders"], SHIP)];
+  const { file, fixed, untested } = savedOver(then, [right(USER), played(ERROR)]);
+  expect([fixed, untested]).toMatchObject([[{ trials: [USER.name] }], [{ operation: SHIP }]]);
+  expect(file.failures).toMatchObject([
+    { operation: PAY, trials: [KILL.name, ERROR.name], note: `ticket of ${PAY}` },
+    { operation: SHIP, note: `ticket of ${SHIP}` },
+  ]);
+  expect(Object.keys(file.tried ?? {})).toEqual([PAY, SHIP]);
+});
+
+test("saving does not repeat what another file of the target has", () => {
+  const { file } = updatedKnown(undefined, [reportOfRoutes([played(USER), played(ERROR)])], [fileOf([played(USER)])]);
+  expect(file.failures).toMatchObject([{ trials: [ERROR.name] }]);
+});

@@ -1,0 +1,99 @@
+/** Brings a file of known failures up to date with a run. What that run did not test stays in the file. */
+import { placeOfWrong } from "../model/run/wrong-place.ts";
+import { fixedPartsOf, isTestedIn, knownFileOf } from "./known.ts";
+import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { playedIn } from "./known-trials.ts";
+import type { Report } from "./report.ts";
+
+export interface UpdatedKnown {
+  readonly file: KnownFile;
+  /** The old entries that the run has tested and has not found, each with one scenario. */
+  readonly fixed: readonly KnownFailure[];
+  /** The old entries that it could say nothing about. */
+  readonly untested: readonly KnownFailure[];
+}
+
+/** `reports`: those of all parts. `others`: further files that the target names, whose entries are not repeated. */
+export function updatedKnown(
+  old: KnownFile | undefined,
+  reports: readonly Report[],
+  others: readonly KnownFile[] = [],
+): UpdatedKnown {
+  const now = knownFileOf(reports);
+  const entries = (old?.failures ?? []).flatMap((one) => one.scenarios.map((id) => ({ ...one, scenarios: [id] })));
+  const testersOf = (entry: KnownFailure) => reports.filter((report) => isTestedBy(report, entry));
+  const isFixed = (entry: KnownFailure): boolean =>
+    testersOf(entry).length > 0 && testersOf(entry).every((report) => fixedPartsOf(entry, report).length > 0);
+  const notRun = entries.filter((entry) => testersOf(entry).length === 0);
+  // An entry without an operation may be about one that `--route` has left out.
+  const mayBeLeftOut = ({ operation, invariant }: KnownFailure): boolean =>
+    operation === undefined && notRun.some((one) => one.invariant === invariant);
+  const fixed = entries.filter((entry) => isFixed(entry) && !mayBeLeftOut(entry));
+  const kept = entries
+    .filter((entry) => !fixed.includes(entry))
+    .flatMap((entry) => (notRun.includes(entry) ? entry : restOf(entry, now.failures, reports)));
+  const elsewhere = others.flatMap(({ failures }) => failures);
+  const found = now.failures
+    .filter((one) => !elsewhere.some((other) => includes(other, one)))
+    .flatMap((one) => [
+      one,
+      ...entries.flatMap((then) => (then.note && succeeds(one, then) ? { ...one, note: then.note } : [])),
+    ]);
+  const file = knownFileOf([{ ...now, failures: found }, ...(old ? [{ ...old, failures: kept }] : [])]);
+  const routes = [...file.failures, ...elsewhere].map(({ operation }) => operation);
+  const tried = Object.entries(file.tried ?? {}).filter(([route]) => routes.includes(route));
+  const isDecided = (id: string): boolean =>
+    Boolean(now.checked?.scenarios.includes(id) && !now.inconclusive?.scenarios.includes(id));
+  const { scenarios = [], reasons = [] } = file.inconclusive ?? {};
+  return {
+    file: {
+      ...file,
+      ...(file.tried && { tried: Object.fromEntries(tried) }),
+      inconclusive: { scenarios: scenarios.filter((id) => !isDecided(id)), reasons },
+    },
+    fixed,
+    untested: notRun,
+  };
+}
+
+function isTestedBy(report: Report, { invariant, operation, scenarios: [scenario = ""], trials }: KnownFailure) {
+  const isPlayed = trials === undefined || unplayedOf({ operation, trials }, [report]).length < trials.length;
+  return isPlayed && isTestedIn(report, { invariant, scenario, operation });
+}
+
+/** What the new entries do not replace. */
+function restOf(entry: KnownFailure, found: readonly KnownFailure[], reports: readonly Report[]): KnownFailure | [] {
+  if (entry.trials === undefined) {
+    const isSharpened = entry.operation !== undefined && found.some((one) => one.trials && succeeds(one, entry));
+    return isSharpened ? [] : entry;
+  }
+  const trials = unplayedOf(entry, reports);
+  return trials.length === 0 ? [] : { ...entry, trials };
+}
+
+function unplayedOf(
+  { operation, trials = [] }: Pick<KnownFailure, "operation" | "trials">,
+  reports: readonly Report[],
+) {
+  const played = reports.flatMap(playedIn).filter(({ route }) => route === operation);
+  return trials.filter((trial) => !played.some(({ name }) => name === trial));
+}
+
+/** The new entry is about the failure of the old one, so it gets its note. */
+function succeeds(now: KnownFailure, then: KnownFailure): boolean {
+  if (now.invariant !== then.invariant || now.operation !== then.operation) return false;
+  if (then.trials) return then.trials.some((name) => now.trials?.includes(name));
+  const places = [now.place, ...(now.wrong ?? []).map(placeOfWrong)];
+  const hasCause = then.cause === undefined || then.cause === now.cause;
+  return (
+    hasCause &&
+    (then.place === undefined || places.includes(then.place)) &&
+    (now.trials !== undefined || now.harm === then.harm)
+  );
+}
+
+function includes(whole: KnownFailure, part: KnownFailure): boolean {
+  const hasAll = (field: "trials" | "wrong" | "scenarios") =>
+    (part[field] ?? []).every((one) => whole[field]?.includes(one));
+  return succeeds(part, whole) && hasAll("trials") && hasAll("wrong") && hasAll("scenarios");
+}
