@@ -6,25 +6,25 @@
 import { grouped } from "../core/grouped.ts";
 import { reasonIdentity } from "../model/run/older-files.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
+import {
+  checkedIn,
+  type Defect,
+  defectsIn,
+  idsOf,
+  isChecked,
+  isSame,
+  isSameDeed,
+  isTestedIn,
+  partsOf,
+  type Seen,
+  seenIn,
+} from "./known-defects.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
-import { isFixedIn, trialFailuresIn, triedIn, unknownIn } from "./known-trials.ts";
-import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
-import type { FailedRoute } from "./reported-route.ts";
+import { newOnRoute, routeViolationsIn, unknownOnRoute } from "./known-routes.ts";
+import { isFixedIn, trialFailuresIn, triedIn } from "./known-trials.ts";
+import type { Report } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;
-type Defect = Known["new"][number];
-
-/** A defect, with the extra fields that the comparison needs. */
-interface Seen extends Defect {
-  /** The harm of the violation itself. */
-  readonly harm?: string | undefined;
-  /** What an earlier release called its route. */
-  readonly formerName?: string | undefined;
-  /** An entry with `trials` can name it. */
-  readonly hasTrial?: true;
-  /** The indexes of its possible causes in the report. */
-  readonly causes: readonly number[];
-}
 
 export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
   const earlier = files.map(shortFormOf);
@@ -74,98 +74,6 @@ export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): b
     (one) => one.invariant === defect.invariant && one.scenarios.includes(defect.scenario),
   );
   return !isListed && (failures.length === 0 || earlier.some((then) => isChecked(then, defect)));
-}
-
-/** `others`: the failures of journeys in the same run. */
-export function isNewOnRoute(
-  violation: RouteViolation,
-  earlier: readonly KnownFile[],
-  others: readonly RouteViolation[] = [],
-): boolean {
-  return newOnRoute(violation, earlier, others).length > 0;
-}
-
-export type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
-
-/** An entry without `trials` is of an earlier release. It covers a place and a harm for all trials of its `cause`. */
-function newOnRoute(
-  violation: RouteViolation,
-  earlier: readonly KnownFile[],
-  others: readonly RouteViolation[],
-): readonly Seen[] {
-  const { route } = violation;
-  const coarse = seenIn(earlier);
-  const beyond = (known: readonly Seen[], one = violation) =>
-    defectsOnRoute(one).filter((now) => !known.some((then) => isSame(now, then)));
-  if (!route?.identity?.wrong)
-    return beyond([...coarse, ...earlier.flatMap(({ failures }) => failures).flatMap(coarsened)]);
-  const [first] = beyond(coarse);
-  const wasSkipped = others.some(
-    (one) => one.route && endedTrials(one.route, route) && beyond(coarse, one).length === 0,
-  );
-  if (first === undefined || wasSkipped) return [];
-  const trial = route.identity.name;
-  return unknownOnRoute(violation, earlier).map((wrong) => ({ ...first, place: placeOfWrong(wrong), trial, wrong }));
-}
-
-function unknownOnRoute({ route }: RouteViolation, earlier: readonly KnownFile[]): readonly string[] {
-  return route?.identity ? unknownIn({ ...route.identity, route: route.name }, earlier) : [];
-}
-
-/** After that failure, earlier releases did not play this trial, so their files cannot have it. */
-function endedTrials(failure: FailedRoute, { name, partners, disturbance, identity }: FailedRoute): boolean {
-  const [family, later] = [failure.identity?.family, identity?.family];
-  if (family === later || ![name, ...partners].includes(failure.name)) return false;
-  const isRace =
-    (disturbance === "race" && later !== "limit") || disturbance === "order" || identity?.hasDuplicate === true;
-  return family === "repeat" || ((family === "duplicate-race" || family === "job-race") && isRace);
-}
-
-/** For a history of an earlier release, whose trials have no names. */
-function coarsened({ invariant, operation, cause, wrong = [], scenarios }: KnownFailure): readonly Seen[] {
-  return wrong.flatMap((one) => partsOf({ invariant, operation, cause, place: placeOfWrong(one), scenarios }));
-}
-
-function routeViolationsIn({ invariants }: Report): readonly ReportedViolation[] {
-  return invariants
-    .filter(({ verdict, level }) => verdict === "fail" && level === "must")
-    .flatMap(({ violations }) => violations.filter(({ route }) => route));
-}
-
-function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): readonly Seen[] {
-  return (route?.places ?? []).map((place) => ({
-    invariant,
-    scenario,
-    operation: route?.name,
-    ...(route?.formerName !== undefined && { formerName: route.formerName }),
-    place,
-    harm,
-    cause: route?.disturbance,
-    ...(route?.identity?.wrong && { hasTrial: true }),
-    causes: [],
-  }));
-}
-
-function seenIn(files: readonly KnownFile[]): readonly Seen[] {
-  return files.flatMap(({ failures }) => failures).flatMap((one) => (one.trials ? [] : partsOf(one)));
-}
-
-function partsOf({ invariant, operation, place, harm, cause, scenarios }: KnownFailure): readonly Seen[] {
-  const named = { ...(operation && { operation }), ...(cause && { cause }), ...(place && { place }) };
-  return scenarios.map((scenario): Seen => ({ invariant, scenario, ...named, harm, causes: [] }));
-}
-
-export function isTestedIn(report: Report, defect: Defect): boolean {
-  return isChecked({ checked: checkedIn(report) }, defect) && isTested(report, defect);
-}
-
-/** `--route` and `--shard` leave routes out. */
-function isTested({ routes }: Report, { operation }: Defect): boolean {
-  if (routes === undefined || operation === undefined) return true;
-  return routes.some(
-    (one) =>
-      [one.route, ...one.operations].includes(operation) && (one.result !== "skip" || one.repeat) && !one.obstacles,
-  );
 }
 
 /** One short file for all of them. It is sorted, so that a new version differs only where the failures do. */
@@ -234,66 +142,6 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
     inconclusive: { scenarios: idsOf(file.scenarios, "inconclusive"), reasons: file.reasons },
     checked: checkedIn(file),
   };
-}
-
-function checkedIn({ invariants, scenarios }: Report): KnownFile["checked"] {
-  return { invariants: idsOf(invariants, "pass", "fail", "inconclusive"), scenarios: idsOf(scenarios, "pass", "fail") };
-}
-
-function idsOf(all: readonly { id: string; verdict: Report["verdict"] }[], ...verdicts: Report["verdict"][]): string[] {
-  return all.flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
-}
-
-/** What fails a run: violations of a `must`. Ids, keys, and messages differ from run to run, so they do not count. */
-function defectsIn({ causes = [], invariants, scenarios }: Report): readonly Seen[] {
-  const broken = invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
-  return broken.flatMap(({ id: invariant, violations }) => {
-    if (violations.some(({ route }) => route)) return violations.flatMap(defectsOnRoute);
-    const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
-      const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
-      // The leading violation of a cause differs from run to run. If the cause has no harm, only its invariant can name
-      // it.
-      const cause = causes[place]?.harm ?? causes[place]?.violation.replace(/\.\d+$/, "");
-      return {
-        invariant,
-        scenario,
-        ...(operation && { operation }),
-        ...(cause && { cause }),
-        harm,
-        causes: place < 0 ? [] : [place],
-      };
-    });
-    const places = new Set(listed.map(({ scenario }) => scenario));
-    // A report lists only the first violations of an invariant, but every scenario that shows one.
-    const unlisted = scenarios.filter(({ id, failed }) => failed.includes(invariant) && !places.has(id));
-    const causesIn = (id: string) => causes.flatMap((cause, place) => (cause.scenarios?.includes(id) ? [place] : []));
-    return [...listed, ...unlisted.map(({ id }): Seen => ({ invariant, scenario: id, causes: causesIn(id) }))];
-  });
-}
-
-/** Releases group violations differently, so another cause counts only if the violation itself does another harm. */
-function isSame(now: Seen, then: Seen): boolean {
-  if (now.place !== undefined) return isSameDeed(now, then) && isAlike(now.harm, then.harm);
-  return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
-}
-
-function isSameDeed(one: Seen, other: Seen): boolean {
-  return (
-    one.invariant === other.invariant &&
-    one.scenario === other.scenario &&
-    isAlike(one.operation, other.operation, one.formerName ?? other.formerName) &&
-    isAlike(one.place, other.place) &&
-    ((one.place ?? other.place) === undefined || isAlike(one.cause, other.cause))
-  );
-}
-
-/** Older reports do not name the operation, and unlisted violations have neither. */
-function isAlike(one: string | undefined, other: string | undefined, formerName?: string): boolean {
-  return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
-}
-
-function isChecked({ checked }: Pick<KnownFile, "checked">, { scenario, invariant }: Defect): boolean {
-  return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
 }
 
 /** A check that was already inconclusive in an earlier run does not affect the result. */

@@ -1,0 +1,118 @@
+/** The defects of a report and of a file of known failures, without what differs from run to run. */
+import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
+
+export type Defect = NonNullable<Report["known"]>["new"][number];
+
+/** A defect, with the extra fields that the comparison needs. */
+export interface Seen extends Defect {
+  /** The harm of the violation itself. */
+  readonly harm?: string | undefined;
+  /** What an earlier release called its route. */
+  readonly formerName?: string | undefined;
+  /** An entry with `trials` can name it. */
+  readonly hasTrial?: true;
+  /** The indexes of its possible causes in the report. */
+  readonly causes: readonly number[];
+}
+
+export type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
+
+/** What fails a run: violations of a `must`. Ids, keys, and messages differ from run to run, so they do not count. */
+export function defectsIn({ causes = [], invariants, scenarios }: Report): readonly Seen[] {
+  const broken = invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
+  return broken.flatMap(({ id: invariant, violations }) => {
+    if (violations.some(({ route }) => route)) return violations.flatMap(defectsOnRoute);
+    const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
+      const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
+      // The leading violation of a cause differs from run to run. If the cause has no harm, only its invariant can name
+      // it.
+      const cause = causes[place]?.harm ?? causes[place]?.violation.replace(/\.\d+$/, "");
+      return {
+        invariant,
+        scenario,
+        ...(operation && { operation }),
+        ...(cause && { cause }),
+        harm,
+        causes: place < 0 ? [] : [place],
+      };
+    });
+    const places = new Set(listed.map(({ scenario }) => scenario));
+    // A report lists only the first violations of an invariant, but every scenario that shows one.
+    const unlisted = scenarios.filter(({ id, failed }) => failed.includes(invariant) && !places.has(id));
+    const causesIn = (id: string) => causes.flatMap((cause, place) => (cause.scenarios?.includes(id) ? [place] : []));
+    return [...listed, ...unlisted.map(({ id }): Seen => ({ invariant, scenario: id, causes: causesIn(id) }))];
+  });
+}
+
+export function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): readonly Seen[] {
+  return (route?.places ?? []).map((place) => ({
+    invariant,
+    scenario,
+    operation: route?.name,
+    ...(route?.formerName !== undefined && { formerName: route.formerName }),
+    place,
+    harm,
+    cause: route?.disturbance,
+    ...(route?.identity?.wrong && { hasTrial: true }),
+    causes: [],
+  }));
+}
+
+export function seenIn(files: readonly KnownFile[]): readonly Seen[] {
+  return files.flatMap(({ failures }) => failures).flatMap((one) => (one.trials ? [] : partsOf(one)));
+}
+
+export function partsOf({ invariant, operation, place, harm, cause, scenarios }: KnownFailure): readonly Seen[] {
+  const named = { ...(operation && { operation }), ...(cause && { cause }), ...(place && { place }) };
+  return scenarios.map((scenario): Seen => ({ invariant, scenario, ...named, harm, causes: [] }));
+}
+
+/** Releases group violations differently, so another cause counts only if the violation itself does another harm. */
+export function isSame(now: Seen, then: Seen): boolean {
+  if (now.place !== undefined) return isSameDeed(now, then) && isAlike(now.harm, then.harm);
+  return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
+}
+
+export function isSameDeed(one: Seen, other: Seen): boolean {
+  return (
+    one.invariant === other.invariant &&
+    one.scenario === other.scenario &&
+    isAlike(one.operation, other.operation, one.formerName ?? other.formerName) &&
+    isAlike(one.place, other.place) &&
+    ((one.place ?? other.place) === undefined || isAlike(one.cause, other.cause))
+  );
+}
+
+/** Older reports do not name the operation, and unlisted violations have neither. */
+function isAlike(one: string | undefined, other: string | undefined, formerName?: string): boolean {
+  return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
+}
+
+export function isTestedIn(report: Report, defect: Defect): boolean {
+  return isChecked({ checked: checkedIn(report) }, defect) && isTested(report, defect);
+}
+
+/** `--route` and `--shard` leave routes out. */
+function isTested({ routes }: Report, { operation }: Defect): boolean {
+  if (routes === undefined || operation === undefined) return true;
+  return routes.some(
+    (one) =>
+      [one.route, ...one.operations].includes(operation) && (one.result !== "skip" || one.repeat) && !one.obstacles,
+  );
+}
+
+export function isChecked({ checked }: Pick<KnownFile, "checked">, { scenario, invariant }: Defect): boolean {
+  return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
+}
+
+export function checkedIn({ invariants, scenarios }: Report): KnownFile["checked"] {
+  return { invariants: idsOf(invariants, "pass", "fail", "inconclusive"), scenarios: idsOf(scenarios, "pass", "fail") };
+}
+
+export function idsOf(
+  all: readonly { id: string; verdict: Report["verdict"] }[],
+  ...verdicts: Report["verdict"][]
+): string[] {
+  return all.flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
+}

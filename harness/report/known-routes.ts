@@ -1,0 +1,65 @@
+/** Compares a failure of a journey with the known ones. The failure, or the file, may be of an earlier release. */
+import { placeOfWrong } from "../model/run/wrong-place.ts";
+import { defectsOnRoute, isSame, partsOf, type RouteViolation, type Seen, seenIn } from "./known-defects.ts";
+import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { unknownIn } from "./known-trials.ts";
+import type { Report, ReportedViolation } from "./report.ts";
+import type { FailedRoute } from "./reported-route.ts";
+
+/** `others`: the failures of journeys in the same run. */
+export function isNewOnRoute(
+  violation: RouteViolation,
+  earlier: readonly KnownFile[],
+  others: readonly RouteViolation[] = [],
+): boolean {
+  return newOnRoute(violation, earlier, others).length > 0;
+}
+
+/** An entry without `trials` is of an earlier release. It covers a place and a harm for all trials of its `cause`. */
+export function newOnRoute(
+  violation: RouteViolation,
+  earlier: readonly KnownFile[],
+  others: readonly RouteViolation[],
+): readonly Seen[] {
+  const { route } = violation;
+  const coarse = seenIn(earlier);
+  const beyond = (known: readonly Seen[], one = violation) =>
+    defectsOnRoute(one).filter((now) => !known.some((then) => isSame(now, then)));
+  if (!route?.identity?.wrong)
+    return beyond([...coarse, ...earlier.flatMap(({ failures }) => failures).flatMap(coarsened)]);
+  const [first] = beyond(coarse);
+  const wasSkipped = others.some(
+    (one) => one.route && endedTrials(one.route, route) && beyond(coarse, one).length === 0,
+  );
+  if (first === undefined || wasSkipped) return [];
+  const trial = route.identity.name;
+  return unknownOnRoute(violation, earlier).map((wrong) => ({ ...first, place: placeOfWrong(wrong), trial, wrong }));
+}
+
+export function unknownOnRoute({ invariant, route }: RouteViolation, earlier: readonly KnownFile[]): readonly string[] {
+  const ofCheck = earlier.map((file) => ({
+    ...file,
+    failures: file.failures.filter((one) => one.invariant === invariant),
+  }));
+  return route?.identity ? unknownIn({ ...route.identity, route: route.name }, ofCheck) : [];
+}
+
+/** After that failure, earlier releases did not play this trial, so their files cannot have it. */
+function endedTrials(failure: FailedRoute, { name, partners, disturbance, identity }: FailedRoute): boolean {
+  const [family, later] = [failure.identity?.family, identity?.family];
+  if (family === later || ![name, ...partners].includes(failure.name)) return false;
+  const isRace =
+    (disturbance === "race" && later !== "limit") || disturbance === "order" || identity?.hasDuplicate === true;
+  return family === "repeat" || ((family === "duplicate-race" || family === "job-race") && isRace);
+}
+
+/** For a history of an earlier release, whose trials have no names. */
+function coarsened({ invariant, operation, cause, wrong = [], scenarios }: KnownFailure): readonly Seen[] {
+  return wrong.flatMap((one) => partsOf({ invariant, operation, cause, place: placeOfWrong(one), scenarios }));
+}
+
+export function routeViolationsIn({ invariants }: Report): readonly ReportedViolation[] {
+  return invariants
+    .filter(({ verdict, level }) => verdict === "fail" && level === "must")
+    .flatMap(({ violations }) => violations.filter(({ route }) => route));
+}
