@@ -40,6 +40,11 @@ test.each<[string, RouteSketch[], RouteSketch[]]>([
   ["a fault that was not played, with another harm", [played(ERROR)], [played(KILL, ["mails"])]],
   ["a further table in the same trial", [played(ERROR)], [played(ERROR, TABLES)]],
   ["a table that only another trial has harmed", [played(ERROR), played(KILL, TABLES)], [played(ERROR, TABLES)]],
+  [
+    "a further table in a held race, beside a burst",
+    [played(DUPLICATE), burst(["orders"])],
+    [played(DUPLICATE, TABLES)],
+  ],
   ["the same trial on another route", [played(ERROR)], [played(ERROR, ["orders"], SHIP)]],
   [
     "a race with another route that was right before",

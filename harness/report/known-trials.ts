@@ -25,7 +25,9 @@ export function unknownIn(trial: RouteTrial, files: readonly KnownFile[]): reado
     !wasTried(operation === route ? trial : mirrored(trial), files);
   if (own.length === 0 && entries.some(followsFrom)) return [];
   const covering = wasTried(trial, files) ? own : [...own, ...ofRoute.filter((one) => one.family === family)];
-  return wrong.filter((one) => !covering.some((entry) => covers(entry, one)));
+  // Chance explains nothing in a trial that was held, both then and now.
+  const isHeld = trial.mayVary === undefined && own.some(({ mayVary }) => mayVary === undefined);
+  return wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
 }
 
 /** One entry for each trial that has failed, or that looked wrong beside a failure of its family. */

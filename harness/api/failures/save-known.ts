@@ -77,11 +77,11 @@ function undecidedLines(reports: readonly Report[], files: readonly KnownFile[])
   ];
 }
 
-function nameOf({ invariant, operation, place, cause, trials, wrong = [], scenarios }: KnownFailure): string {
+function nameOf({ invariant, operation, place, cause, trials, wrong = [], mayVary, scenarios }: KnownFailure): string {
   if (trials === undefined)
     return place === undefined
       ? `${invariant} in ${scenarios.join(", ")}${operation === undefined ? "" : `, ${operation}`}`
       : `${operation}, at ${place} (${cause ?? "any trial"})`;
   const more = trials.length > 1 ? ` and ${counted(trials.length - 1, "more trial")}` : "";
-  return `${operation} with ${trials[0]}${more} (${wrong.join(", ")})`;
+  return `${operation} with ${trials[0]}${more}${mayVary ? ", in a burst" : ""} (${wrong.join(", ")})`;
 }

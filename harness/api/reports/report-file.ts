@@ -25,7 +25,7 @@ export async function readKnown(path: string): Promise<Report | KnownFile> {
   if (!isShort) return reportIn(path, jsonIn(path, text));
   const file = editedJson(text, knownFileSchema);
   if ("value" in file) return file.value;
-  const advice = "Correct it, or write the file again with `idemproof known <report.json>`";
+  const advice = "Correct it, or delete it and write it again with `idemproof known --save`";
   throw new Failure("usage", `${path}:${file.mistakes[0]}\n${advice}`);
 }
 
