@@ -5,26 +5,30 @@
 
 import { grouped } from "../core/grouped.ts";
 import { reasonIdentity } from "../model/run/older-files.ts";
-import type { KnownFile } from "./known-file.ts";
-import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
+import { placeOfWrong } from "../model/run/wrong-place.ts";
+import {
+  checkedIn,
+  type Defect,
+  defectsIn,
+  idsOf,
+  isChecked,
+  isSame,
+  isSameDeed,
+  isTestedIn,
+  partsOf,
+  type Seen,
+  seenIn,
+} from "./known-defects.ts";
+import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { newOnRoute, routeViolationsIn, unknownOnRoute } from "./known-routes.ts";
+import { isFixedIn, trialFailuresIn, triedIn } from "./known-trials.ts";
+import type { Report } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;
-type Defect = Known["new"][number];
-
-/** A defect, with the extra fields that the comparison needs. */
-interface Seen extends Defect {
-  /** The harm of the violation itself. */
-  readonly harm?: string | undefined;
-  /** What an earlier release called its route. */
-  readonly formerName?: string | undefined;
-  /** The indexes of its possible causes in the report. */
-  readonly causes: readonly number[];
-}
 
 export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
   const earlier = files.map(shortFormOf);
   const known = seenIn(earlier);
-  const now = shortFormOf(report);
   const found = defectsIn(report);
   const matched = found.filter((one) => known.some((other) => isSame(one, other)));
   const knownCauses = new Set(matched.flatMap(({ causes }) => (causes.length === 1 ? causes : [])));
@@ -33,14 +37,34 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
     one.causes.length > 0 &&
     one.causes.every((cause) => knownCauses.has(cause)) &&
     !earlier.some((then) => isChecked(then, one));
-  const fresh = withoutRepetitions(found.filter((one) => !matched.includes(one) && !isFoundAgain(one)));
+  const ofRoutes = routeViolationsIn(report);
+  const fresh = withoutRepetitions([
+    ...found.filter((one) => one.place === undefined && !matched.includes(one) && !isFoundAgain(one)),
+    ...ofRoutes.flatMap((one) => newOnRoute(one, earlier, ofRoutes)),
+  ]);
+  const isCoarse = ofRoutes.some(
+    (one) => unknownOnRoute(one, earlier).length > 0 && newOnRoute(one, earlier, ofRoutes).length === 0,
+  );
+  const fixed = earlier.flatMap(({ failures }) => failures).flatMap((one) => fixedPartsOf(one, report));
   return {
     result: resultOf(report, earlier, fresh),
     new: fresh,
-    fixed: withoutRepetitions(
-      known.filter((one) => isChecked(now, one) && isTested(report, one) && !found.some((two) => isSameDeed(one, two))),
-    ),
+    fixed: withoutRepetitions(fixed),
+    ...(isCoarse && { isCoarse }),
   };
+}
+
+/** What the run has tested of this entry, and has not found. */
+export function fixedPartsOf(entry: KnownFailure, report: Report): readonly Seen[] {
+  const { invariant, operation, cause, trials, wrong = [], scenarios } = entry;
+  if (trials === undefined) {
+    const found = defectsIn(report);
+    return partsOf(entry).filter((one) => isTestedIn(report, one) && !found.some((two) => isSameDeed(one, two)));
+  }
+  const [scenario = ""] = scenarios;
+  const place = entry.place ?? placeOfWrong(wrong[0] ?? "");
+  const defect = { invariant, scenario, operation, cause, place, trial: trials[0], causes: [] };
+  return isTestedIn(report, defect) && isFixedIn(report, entry) ? [defect] : [];
 }
 
 /** This defect fails a run whatever its cause is, and whatever the other scenarios show. */
@@ -52,43 +76,6 @@ export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): b
   return !isListed && (failures.length === 0 || earlier.some((then) => isChecked(then, defect)));
 }
 
-/** A failure of a journey is new if it harms a place that no known failure of its route and its kind of trial does. */
-export function isNewOnRoute(violation: RouteViolation, earlier: readonly KnownFile[]): boolean {
-  return defectsOnRoute(violation).some((one) => !seenIn(earlier).some((other) => isSame(one, other)));
-}
-
-type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
-
-function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): readonly Seen[] {
-  return (route?.places ?? []).map((place) => ({
-    invariant,
-    scenario,
-    operation: route?.name,
-    ...(route?.formerName !== undefined && { formerName: route.formerName }),
-    place,
-    harm,
-    cause: route?.disturbance,
-    causes: [],
-  }));
-}
-
-function seenIn(files: readonly KnownFile[]): readonly Seen[] {
-  return files
-    .flatMap(({ failures }) => failures)
-    .flatMap(({ scenarios, note: _note, ...rest }) =>
-      scenarios.map((scenario): Seen => ({ ...rest, scenario, causes: [] })),
-    );
-}
-
-/** `--route` and `--shard` leave routes out. */
-function isTested({ routes }: Report, { operation }: Defect): boolean {
-  if (routes === undefined || operation === undefined) return true;
-  return routes.some(
-    (one) =>
-      [one.route, ...one.operations].includes(operation) && (one.result !== "skip" || one.repeat) && !one.obstacles,
-  );
-}
-
 /** One short file for all of them. It is sorted, so that a new version differs only where the failures do. */
 export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
   const all = files.map(shortFormOf);
@@ -96,14 +83,31 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
     sorted(all.flatMap((one) => namesOf(one) ?? []));
   const alike = grouped(
     all.flatMap(({ failures }) => failures),
-    ({ invariant, operation, harm, cause, place }) => JSON.stringify([invariant, operation, harm, cause, place]),
+    ({ invariant, operation, harm, cause, place, family, wrong, mayVary, trials, differs }) =>
+      JSON.stringify([
+        invariant,
+        operation,
+        ...(trials ? [family, wrong, mayVary] : [harm, cause, place]),
+        ...(differs ? [differs] : []),
+      ]),
   );
+  const routes = union(({ tried = {} }) => Object.keys(tried));
   return {
     format: 1,
     failures: sorted([...alike.keys()]).flatMap((name) => {
       const same = alike.get(name) ?? [];
-      const first = same.find(({ note }) => note !== undefined) ?? same[0];
-      return first === undefined ? [] : { ...first, scenarios: sorted(same.flatMap(({ scenarios }) => scenarios)) };
+      const first = same.find(({ place }) => place !== undefined) ?? same[0];
+      if (first === undefined) return [];
+      const notes = [...new Set(same.flatMap(({ note }) => note ?? []))];
+      return {
+        ...first,
+        ...(first.trials && { trials: sorted(same.flatMap(({ trials = [] }) => trials)) }),
+        scenarios: sorted(same.flatMap(({ scenarios }) => scenarios)),
+        ...(notes.length > 0 && { note: notes.join("; ") }),
+      };
+    }),
+    ...(routes.length > 0 && {
+      tried: Object.fromEntries(routes.map((route) => [route, union(({ tried }) => tried?.[route])])),
     }),
     inconclusive: {
       scenarios: union((one) => one.inconclusive?.scenarios),
@@ -124,72 +128,26 @@ function sorted(names: readonly string[]): string[] {
 
 function shortFormOf(file: Report | KnownFile): KnownFile {
   if (!("verdict" in file)) return file;
-  const idsOf = (kind: "scenarios" | "invariants", ...verdicts: Report["verdict"][]): string[] =>
-    file[kind].flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
+  const ofTrials = trialFailuresIn(file);
+  const others = defectsIn(file).filter(({ hasTrial }) => !hasTrial);
   return {
     format: 1,
-    failures: defectsIn(file).map(({ scenario, causes: _causes, formerName: _name, ...rest }) => ({
-      ...rest,
-      scenarios: [scenario],
-    })),
-    inconclusive: { scenarios: idsOf("scenarios", "inconclusive"), reasons: file.reasons },
-    checked: {
-      invariants: idsOf("invariants", "pass", "fail", "inconclusive"),
-      scenarios: idsOf("scenarios", "pass", "fail"),
-    },
-  };
-}
-
-/** What fails a run: violations of a `must`. Ids, keys, and messages differ from run to run, so they do not count. */
-function defectsIn({ causes = [], invariants, scenarios }: Report): readonly Seen[] {
-  const broken = invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
-  return broken.flatMap(({ id: invariant, violations }) => {
-    if (violations.some(({ route }) => route)) return violations.flatMap(defectsOnRoute);
-    const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
-      const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
-      // The leading violation of a cause differs from run to run. If the cause has no harm, only its invariant can name
-      // it.
-      const cause = causes[place]?.harm ?? causes[place]?.violation.replace(/\.\d+$/, "");
-      return {
+    failures: [
+      ...others.map(({ invariant, operation, place, harm, cause, differs, scenario }) => ({
         invariant,
-        scenario,
-        ...(operation && { operation }),
-        ...(cause && { cause }),
+        operation,
+        place,
         harm,
-        causes: place < 0 ? [] : [place],
-      };
-    });
-    const places = new Set(listed.map(({ scenario }) => scenario));
-    // A report lists only the first violations of an invariant, but every scenario that shows one.
-    const unlisted = scenarios.filter(({ id, failed }) => failed.includes(invariant) && !places.has(id));
-    const causesIn = (id: string) => causes.flatMap((cause, place) => (cause.scenarios?.includes(id) ? [place] : []));
-    return [...listed, ...unlisted.map(({ id }): Seen => ({ invariant, scenario: id, causes: causesIn(id) }))];
-  });
-}
-
-/** Releases group violations differently, so another cause counts only if the violation itself does another harm. */
-function isSame(now: Seen, then: Seen): boolean {
-  if (now.place !== undefined) return isSameDeed(now, then) && isAlike(now.harm, then.harm);
-  return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
-}
-
-function isSameDeed(one: Seen, other: Seen): boolean {
-  return (
-    one.invariant === other.invariant &&
-    one.scenario === other.scenario &&
-    isAlike(one.operation, other.operation, one.formerName ?? other.formerName) &&
-    isAlike(one.place, other.place) &&
-    ((one.place ?? other.place) === undefined || isAlike(one.cause, other.cause))
-  );
-}
-
-/** Older reports do not name the operation, and unlisted violations have neither. */
-function isAlike(one: string | undefined, other: string | undefined, formerName?: string): boolean {
-  return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
-}
-
-function isChecked({ checked }: KnownFile, { scenario, invariant }: Defect): boolean {
-  return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
+        cause,
+        ...(differs && { differs }),
+        scenarios: [scenario],
+      })),
+      ...ofTrials,
+    ],
+    tried: triedIn(file, ofTrials),
+    inconclusive: { scenarios: idsOf(file.scenarios, "inconclusive"), reasons: file.reasons },
+    checked: checkedIn(file),
+  };
 }
 
 /** A check that was already inconclusive in an earlier run does not affect the result. */
@@ -211,6 +169,6 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {
-  const defects = seen.map(({ harm: _harm, causes: _causes, formerName: _name, ...defect }) => defect);
+  const defects = seen.map(({ harm: _harm, causes: _causes, formerName: _name, hasTrial: _has, ...defect }) => defect);
   return [...new Map(defects.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -48,7 +48,7 @@ export function reportedViolation(
     message: found.message,
     scenario: history?.scenario.id ?? "",
     ...(named && { operation: named.attempt.endpoint }),
-    ...(isOfJourney && { isOfJourney }),
+    ...(isOfJourney && named && { isOfJourney, differs: differenceOf(found, named) }),
     requirement: history?.scenario.requirement ?? "",
     expected: found.expected,
     actual: found.actual,
@@ -63,6 +63,12 @@ export function reportedViolation(
     repeat: history === undefined ? "" : repeatOf(history),
     replay: replaySettings === undefined ? "" : `${replaySettings.command} ${id}`,
   };
+}
+
+/** Known failures have these words, so they must not change. */
+function differenceOf({ kind, header }: Finding["violation"], { attempt, outcome }: Recorded): string {
+  const sent = attempt.malformed ?? (attempt.payload.kind === "changed" ? attempt.payload.field : undefined);
+  return [kind, header, sent, outcome.kind === "responded" ? outcome.status : "no response"].filter(Boolean).join(" ");
 }
 
 function adviceOf({

@@ -91,6 +91,10 @@ export const violationSchema = z.strictObject({
     .literal(true)
     .optional()
     .describe("A keyed route of a journey breaks its contract. `operation` is that route"),
+  differs: z
+    .string()
+    .optional()
+    .describe("With `isOfJourney`: what was sent and what came back, in words that every run repeats"),
   requirement: z.string(),
   expected: z.string(),
   actual: z.string(),

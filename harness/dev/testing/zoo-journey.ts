@@ -9,12 +9,13 @@ import type { TargetFile } from "../../model/target/target.ts";
 
 const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables", "limits"] as const;
 
-/** `needsCall`: it prefers an operation that calls the processor. Resolves to the new target file. Undefined: it has no key. */
+/** `needsCall`: it prefers an operation that calls the processor. Resolves to the new target file. Undefined: it has no key, or tests a group. */
 export async function writeJourneyOf(path: string, folder: string, needsCall = false): Promise<string | undefined> {
   const file = parse(await readFile(path, "utf8"), { merge: true }) as TargetFile;
   const all = Object.values(file.operations ?? {});
   const operation = all.find(({ downstream }) => needsCall && downstream) ?? all[0];
-  if (operation === undefined || operation.once || operation.scheduled || operation.command) return undefined;
+  if (operation === undefined || operation.once || operation.scheduled || operation.command || file.related)
+    return undefined;
   const users = Object.values(file.callers ?? {}).slice(0, 2);
   const steps = (users.length > 0 ? users : [{ headers: {} }]).flatMap(({ headers }, user): SavedStep[] => {
     const sent = (request: object): SavedStep["request"] => {

@@ -12,7 +12,7 @@ import { withExperiment } from "../advice/minimised.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../report.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { reportedViolation } from "../reported-violation.ts";
-import { routeFailuresOf } from "../routes/route-causes.ts";
+import { type IsKnown, routeFailuresOf } from "../routes/route-causes.ts";
 import { recipeFor } from "./make-recipe.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];
@@ -28,15 +28,30 @@ interface Failures {
   readonly causes: ReportedCause[];
 }
 
-export function failuresOf(judgement: Judgement): Failures {
+export function failuresOf(judgement: Judgement, isKnown?: IsKnown): Failures {
   if (!judgement.history.run?.groupKinds?.includes("journey")) return operationFailuresOf(judgement);
   const invariants = judgement.invariants.filter(({ invariant }) => invariant.id !== "ends-as-clean-sequence");
-  // The harm that a trial has shown comes before a broken promise.
-  const both = [routeFailuresOf(judgement), operationFailuresOf({ ...judgement, invariants })];
-  return { violations: both.flatMap(({ violations }) => violations), causes: both.flatMap(({ causes }) => causes) };
+  // All are listed, because `--known` tells them apart.
+  const promises = operationFailuresOf({ ...judgement, invariants }, Infinity);
+  const harms = routeFailuresOf(judgement, isKnown);
+  return {
+    violations: [...harms.violations, ...promises.violations],
+    causes: [...harms.causes, ...promises.causes.flatMap((cause) => byKnown(cause, promises.violations, isKnown))],
+  };
 }
 
-function operationFailuresOf(judgement: Judgement): Failures {
+/** A known violation must not stand for a new one. */
+function byKnown(cause: ReportedCause, all: readonly ReportedViolation[], isKnown?: IsKnown): ReportedCause[] {
+  const members = [cause.violation, ...cause.consequences].flatMap((id) => all.filter((one) => one.id === id));
+  return [...grouped(members, (one) => isKnown?.(one)).values()].map(([lead, ...others]) => ({
+    ...(lead.id === cause.violation ? cause : lead.harm && { harm: lead.harm }),
+    violation: lead.id,
+    consequences: others.map(({ id }) => id),
+    scenarios: [...new Set([lead, ...others].map(({ scenario }) => scenario))],
+  }));
+}
+
+function operationFailuresOf(judgement: Judgement, listedMax = VIOLATIONS_LISTED_MAX): Failures {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const findings = findingsOf(judgement, histories);
   const causes = causesOf(findings);
@@ -44,7 +59,7 @@ function operationFailuresOf(judgement: Judgement): Failures {
   const ids = new Map(
     [...grouped(findings, ({ invariant }) => invariant).values()].flatMap((same) =>
       same
-        .filter((one, index) => index < VIOLATIONS_LISTED_MAX || leads.has(one))
+        .filter((one, index) => index < listedMax || leads.has(one))
         .map((one, index) => [one, `${one.invariant}.${index + 1}`] as const),
     ),
   );
@@ -135,7 +150,8 @@ function inTurns(
   const endpoints = new Map<string, ReadonlyMap<string, string>>();
   const placeOf = ({ scenario, violation }: Found): string => {
     const history = histories.get(scenario);
-    if (history === undefined || Object.keys(history.run.endpoints).length < 2) return scenario;
+    if (history === undefined || (Object.keys(history.run.endpoints).length < 2 && !history.run.checksContract))
+      return scenario;
     const known =
       endpoints.get(scenario) ?? new Map(history.attempts.map(({ attempt }) => [attempt.id, attempt.endpoint]));
     endpoints.set(scenario, known);

@@ -108,5 +108,8 @@ export function routeCounts(report: Report): string {
 
 /** A defect of an operation names only the first of its requests, so any new one may be of this route too. */
 function isAllKnown({ known }: Report, { route }: ReportedRoute): boolean {
-  return known?.new.every(({ operation, place }) => place !== undefined && operation !== route) ?? false;
+  return (
+    known?.new.every(({ operation, place, differs }) => (place ?? differs) !== undefined && operation !== route) ??
+    false
+  );
 }

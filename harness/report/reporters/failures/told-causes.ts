@@ -77,11 +77,17 @@ function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation
   return harm === "stuck" && isMessage ? "a message is not acknowledged in time" : HARMS[harm];
 }
 
-export function isKnown({ known }: Report, { invariant, scenario, route }: ReportedViolation): boolean {
+export function isKnown({ known }: Report, violation: ReportedViolation): boolean {
+  const { invariant, scenario, route, operation: name, differs } = violation;
+  if (differs !== undefined && known)
+    return !known.new.some((one) => one.invariant === invariant && one.operation === name && one.differs === differs);
   if (route && known)
     return !known.new.some(
-      ({ operation, cause, place = "" }) =>
-        operation === route.name && cause === route.disturbance && route.places.includes(place),
+      ({ operation, cause, place = "", trial, wrong = "" }) =>
+        operation === route.name &&
+        (trial === undefined
+          ? cause === route.disturbance && route.places.includes(place)
+          : trial === route.identity?.name && route.identity.wrong?.includes(wrong)),
     );
   return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
 }

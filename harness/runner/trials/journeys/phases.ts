@@ -18,6 +18,7 @@ import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./
 import { tryExpiredLeases } from "./lease-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
+import { tryRetryRaces } from "./retry-races.ts";
 
 export interface ListedPhase {
   readonly title: string;
@@ -92,10 +93,11 @@ const ERRORS: readonly ListedPhase[] = [
     title: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
     scenarios: [
-      ...["each-write-refused", "database-errors", "failure-before-effect", "retries-after-failure", "each-reply-lost"],
+      ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
       ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
     ],
   },
+  { title: "retries at once after an error", play: tryRetryRaces, scenarios: ["retries-after-failure"] },
   { title: "the key after an error", ...keyChecks(true) },
   {
     title: "lost responses",

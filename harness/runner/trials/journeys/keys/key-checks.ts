@@ -67,13 +67,14 @@ export class KeyChecks implements Disposable {
     const checks = keyed && (await this.#checksOf(keyed));
     if (keyed === undefined || checks === undefined) return;
     const { contract, run } = keyed;
-    const lacksReplays = run.findings.hasFailedPlainRepeat && !(await replays(keyed));
+    const lacksReplays = run.hasFailed("repeat") && !(await replays(keyed));
     for (const scenario of SCENARIOS.filter(({ injectsFault = false }) => injectsFault === withFaults)) {
       const { id } = scenario;
       const isPromised = contract !== undefined && scenario.isPromised(contract);
       const isDue = (isPromised || scenario.isAlwaysShown) && isChosen([id], this.#choice);
       if (!isDue || checks.some((one) => one.scenario === id)) continue;
-      const hasFailed = (lacksReplays && !scenario.hasNoRepeat) || (scenario.hasFailed?.(keyed) ?? false);
+      const hasFailed =
+        (lacksReplays && !scenario.hasNoRepeat) || (scenario.families ?? []).some((one) => run.hasFailed(one));
       const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);
       const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
       // An expired token would look like a refusal.

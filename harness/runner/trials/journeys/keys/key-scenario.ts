@@ -1,8 +1,8 @@
 /** How a keyed route of a journey is put into the situation of one scenario. */
 import type { InvariantId } from "../../../../model/run/invariant.ts";
 import type { KeySituation, Seen } from "../../../../model/run/key-checks.ts";
+import type { TrialFamily } from "../../../../model/run/trial-identity.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
-import type { FixedRequest } from "../../checkpoints/play.ts";
 import type { KeyedRoute } from "./key-play.ts";
 
 export interface KeyScenario {
@@ -16,8 +16,8 @@ export interface KeyScenario {
   /** It sends no key twice, so it is judged even on a route whose repeat runs again. */
   readonly hasNoRepeat?: true;
   isPromised(contract: Contract): boolean;
-  /** A trial of the journey has shown harm in this situation. A broken promise would only be a second entry for it. */
-  hasFailed?(route: KeyedRoute): boolean;
+  /** If a trial of such a family has shown harm, a broken promise would only be a second entry for it. */
+  readonly families?: readonly TrialFamily[];
   play(route: KeyedRoute, contract: Contract): Promise<Seen>;
 }
 
@@ -33,12 +33,4 @@ export function onlyForOperations(id: KeySituation, isPromised: KeyScenario["isP
 /** Each response once. */
 export function gotAll(all: readonly string[]): Seen {
   return { got: [...new Set(all)].join(" or ") };
-}
-
-export function hasLostRace({ run }: KeyedRoute): boolean {
-  return run.hasFailed("interleaving");
-}
-
-export function hasFailedWith({ run }: KeyedRoute, others: readonly FixedRequest[]): boolean {
-  return run.findings.hasFailedWith(others.map(({ name }) => name));
 }

@@ -2,10 +2,9 @@
 
 import type { Contract } from "../../../../model/target/contract.ts";
 import { describe } from "../../../../model/target/operation.ts";
-import { withOtherFields } from "../variants.ts";
 import { invalidPayload, otherPayloads, similarPayloads } from "./key-experiments.ts";
-import { type KeyedRoute, playWithKey, type Sent } from "./key-play.ts";
-import { gotAll, hasFailedWith, hasLostRace, isDocumented, type KeyScenario } from "./key-scenario.ts";
+import { playWithKey, type Sent } from "./key-play.ts";
+import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";
 import { meetInFlight, retried } from "./retry-scenarios.ts";
 
 /** The trials of the journey try more fields, for harm. */
@@ -19,7 +18,7 @@ export const otherPayload: KeyScenario = {
   exercises: "no-replay-across-mismatch",
   isAlwaysShown: true,
   isPromised: refusesMismatch,
-  hasFailed: acceptsOtherPayload,
+  families: ["other-payload"],
   async play(route) {
     const [other] = await otherPayloads(route, 1);
     if (other === undefined) return NO_OTHER;
@@ -35,7 +34,7 @@ export const otherPayload: KeyScenario = {
 export const otherPayloadInFlight: KeyScenario = {
   id: "other-payload-in-flight",
   isPromised: (contract) => refusesMismatch(contract) && isDocumented(contract.mismatchInFlight),
-  hasFailed: (route) => acceptsOtherPayload(route) || hasLostRace(route),
+  families: ["other-payload", "duplicate-race"],
   async play(route) {
     const [other] = await otherPayloads(route, 1);
     return other ? meetInFlight(route, { request: other.request, payload: { kind: "other" } }) : NO_OTHER;
@@ -46,7 +45,7 @@ export const changedField: KeyScenario = {
   id: "each-field-changed",
   exercises: "every-outcome-field-is-fingerprinted",
   isPromised: (contract) => refusesMismatch(contract) && isDocumented(contract.fingerprint),
-  hasFailed: acceptsOtherPayload,
+  families: ["other-payload"],
   async play(route) {
     const changed = (await otherPayloads(route, FIELDS_MAX)).map(
       ({ request, otherField }): Sent => ({ request, payload: { kind: "changed", field: `/${otherField}` } }),
@@ -86,8 +85,4 @@ export const invalidAtOnce: KeyScenario = {
 
 function refusesMismatch({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint !== "none" && isDocumented(mismatch);
-}
-
-function acceptsOtherPayload(route: KeyedRoute): boolean {
-  return hasFailedWith(route, withOtherFields(route.request));
 }

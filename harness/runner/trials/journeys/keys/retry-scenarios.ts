@@ -7,7 +7,7 @@ import { internalHeader } from "../../../sending/attempt-headers.ts";
 import { bodyTextOf, changed, headersOf } from "../exact-request.ts";
 import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
 import { type KeyedRoute, playWithKey, type Sent } from "./key-play.ts";
-import { gotAll, hasLostRace, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
+import { gotAll, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 
 /** A hold before the claim of the key shows nothing, so the next point is tried. */
 const HOLDS_MAX = 3;
@@ -29,7 +29,7 @@ export const inFlight: KeyScenario = {
   exercises: "duplicates-get-a-promised-answer",
   isAlwaysShown: true,
   isPromised: ({ inFlight }) => isDocumented(inFlight.answers),
-  hasFailed: hasLostRace,
+  families: ["duplicate-race"],
   play: (route) => meetInFlight(route, {}),
 };
 

@@ -1,8 +1,8 @@
 /** A key comes again in another scope: from another user, or on another route. */
-import { asOtherUsers, haveOneUser, withUsedKeys } from "../variants.ts";
+import { haveOneUser } from "../variants.ts";
 import { acceptsSecond, otherUser } from "./key-experiments.ts";
 import { playWithKey, type Sent, unjudged } from "./key-play.ts";
-import { hasFailedWith, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
+import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 import { retried } from "./retry-scenarios.ts";
 
 /** Each costs a play. */
@@ -13,7 +13,7 @@ export const otherCaller: KeyScenario = {
   exercises: "scopes-are-isolated",
   isAlwaysShown: true,
   isPromised: ({ scope }) => isDocumented(scope.caller),
-  hasFailed: (route) => hasFailedWith(route, asOtherUsers(route.request, route.all)),
+  families: ["other-user"],
   async play(route) {
     const other = await otherUser(route);
     if (typeof other === "string") return { notChecked: other };
@@ -31,7 +31,7 @@ export const otherRoute: KeyScenario = {
   id: "same-key-other-route",
   exercises: "scopes-are-isolated",
   isPromised: ({ scope }) => isDocumented(scope.endpoint),
-  hasFailed: (route) => hasFailedWith(route, withUsedKeys(route.request, route.all)),
+  families: ["other-route"],
   async play(route) {
     const { request, all } = route;
     const others = all.filter(
