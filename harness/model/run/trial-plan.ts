@@ -40,6 +40,8 @@ export type ObjectStep =
       readonly at: HandlerPoint;
       readonly isAfter?: true;
       readonly pauseMs?: number;
+      /** The first one goes on as soon as the second one has passed the same point, so both work at once. */
+      readonly untilPassed?: true;
     }
   /** The statements of two members run in this order. */
   | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }

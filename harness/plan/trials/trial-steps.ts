@@ -85,6 +85,7 @@ function wordsOf(step: ObjectStep): string {
     const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
     if (step.pauseMs !== undefined)
       return `${names[0]} paused for ${Math.round(step.pauseMs / 1000)} s before the ${pointInWords(step.at)}, with ${other} meanwhile`;
+    if (step.untilPassed) return `${names[0]} and ${other} together at the ${pointInWords(step.at)}`;
     return `${names[0]} with ${other} ${step.isAfter ? "right after" : "before"} the ${pointInWords(step.at)}`;
   }
   if ("members" in step) {

@@ -10,7 +10,7 @@ import {
   swallowedError,
 } from "./repairs/faults.ts";
 import { deletedKey, endlessLock, keyAfterWork, keyBeforeWork, keyInRedis, usedKey } from "./repairs/keys.ts";
-import { expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
+import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
 import { ignoredGuard, keysInMemory, recognisedRepeat, unguardedRepeat, unrecordedRequest } from "./repairs/repeats.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
@@ -22,6 +22,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   race: [deletedKey, racingProviderKeys, expiredLease, releasedLock, readBesideWrite, unlockedRead, ignoredGuard],
   order: [earlyEvent, lateEvent],
   fault: [
+    doubleTakeover,
     unstableProviderKey,
     deletedKey,
     repeatedByErrorPath,

@@ -23,6 +23,23 @@ export function expiredLease({ trial, effects, statements }: Seen): Repair | und
   };
 }
 
+/** Two retries have raced after an error, and one update that no first request makes has let both go on. */
+export function doubleTakeover({ trial, statements, first, violation }: Seen): Repair | undefined {
+  if (trial.plan?.steps.length !== 2 || violation.harm !== "twice") return undefined;
+  const isOfRetries = (one: Statement): boolean =>
+    isLasting(one) && first.every(({ step }) => step.text !== one.step.text);
+  const [update, ...later] = statements.filter(isOfRetries);
+  const second = later.find(({ step }) => step.text === update?.step.text);
+  if (second === undefined) return undefined;
+  return {
+    id: "atomic-takeover",
+    about: second.step,
+    title: "let only one retry take over an unfinished key",
+    text: "Take the key over in one statement that checks the state that you read. 1 row: do the work. 0 rows: another retry was faster.",
+    facts: [`${quoted(second)} changed a row for each of the two retries.`],
+  };
+}
+
 /** A lock of a transaction protects nothing after that transaction. */
 export function releasedLock({ statements, effects }: Seen): Repair | undefined {
   const isBare = (lock: Statement): boolean =>

@@ -3,6 +3,7 @@
 import { until } from "../../../environment/until.ts";
 import type { FaultStep } from "../../../model/run/fault.ts";
 import type { HandlerFault, HandlerPoint, ObjectStep } from "../../../model/run/trial-plan.ts";
+import type { HeardPoint } from "../../../plan/trials/route-trials.ts";
 import type { Arm } from "../../faults/placed-fault.ts";
 import { underFault } from "../related/handler-fault.ts";
 import type { Trap } from "./gate.ts";
@@ -36,7 +37,7 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
 
 async function overtake(
   play: Play,
-  { members: [held = "", other], at, isAfter, pauseMs }: StepOf<"overtake">,
+  { members: [held = "", other], at, isAfter, pauseMs, untilPassed }: StepOf<"overtake">,
 ): Promise<boolean> {
   const rival = new Rival(play, other);
   const spring = async (process: Process): Promise<"go"> => {
@@ -45,7 +46,7 @@ async function overtake(
       play.end.hasExpired = true;
     }
     // Between a reply and the next statement only the memory of that process can change.
-    await rival.run(isAfter ? Number(process) || 0 : 1);
+    await rival.run(isAfter ? Number(process) || 0 : 1, untilPassed && at);
     return "go";
   };
   const trap = new SetTrap(play, { at, isAfter: isAfter ?? false, spring });
@@ -167,8 +168,8 @@ class Rival {
     this.#member = member;
   }
 
-  /** Resolves when its work has ended, or waits for a lock. */
-  async run(replica: number): Promise<void> {
+  /** Resolves when its work has ended, waits for a lock, or has passed the `goal`. */
+  async run(replica: number, goal?: HandlerPoint): Promise<void> {
     const [play, member] = [this.#play, this.#member];
     const { target, quietMs } = play.setting;
     let isDone = member === undefined;
@@ -186,7 +187,9 @@ class Rival {
       this.ended.catch(() => undefined);
     }
     const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
+    const isAtGoal = ({ at }: HeardPoint): boolean => at.statement?.name === goal?.statement?.name;
     const isOver = async (): Promise<boolean> => {
+      if (goal !== undefined && target.gate.heard.slice(length).some(isAtGoal)) return true;
       if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
       // Not every store tells its lock waits, and a lock may be in the process.

@@ -1,5 +1,4 @@
 /** A retry after an error may take over the key by statements that no clean play has. A second retry races with those. */
-import type { ObjectStep } from "../../../model/run/trial-plan.ts";
 import type { HeardPoint } from "../../../plan/trials/route-trials.ts";
 import { trialOf } from "../../../plan/trials/trial-steps.ts";
 import { handlerOf } from "../checkpoints/own-trials.ts";
@@ -28,7 +27,9 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
     ({ at: one }) => one.kind === "write" && !one.isLate && !usual.includes(one.statement?.name),
   );
   for (const point of own.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"])) {
-    const race: ObjectStep = { do: "overtake", members: [name, name], at: point.at };
-    await run.try(trialOf("fault", [failing, race]));
+    const race = { do: "overtake", members: [name, name], at: point.at } as const;
+    // A takeover may spare a completed key, and still take one that is in progress.
+    for (const step of [race, { ...race, untilPassed: true } as const])
+      await run.try(trialOf("fault", [failing, step]));
   }
 };

@@ -6,6 +6,8 @@ import { expect, test } from "vitest";
 import { idemproof } from "../../../../dev/testing/command.ts";
 import { temporaryFiles } from "../../../../dev/testing/temporary-files.ts";
 import { KEY_SITUATIONS } from "../../../../model/run/key-checks.ts";
+import { comparedWith, knownFileOf } from "../../../../report/known.ts";
+import type { KnownFailure } from "../../../../report/known-file.ts";
 import { reportSchema } from "../../../../report/report.ts";
 
 const SERVER = join(import.meta.dirname, "../../../../dev/testing/promises-server.js");
@@ -72,6 +74,18 @@ test("each route that breaks a promise fails by the check that an operation woul
   expect(stdout).toContain("contract strict");
   for (const name of ["report.html", "report.md", "junit.xml"])
     expect(await read(name)).toContain("a journey declines no call");
+
+  // A known failure covers one promise of one route, with one response.
+  const known = knownFileOf([report]);
+  const newBeside = (edit: (one: KnownFailure) => KnownFailure | []) =>
+    comparedWith(report, [{ ...known, failures: known.failures.flatMap(edit) }]).new;
+  expect(newBeside((one) => one)).toEqual([]);
+  expect(newBeside((one) => (one.operation === "POST /failure" ? [] : one))).toContainEqual(
+    expect.objectContaining({ operation: "POST /failure", invariant: "error-policy-is-kept" }),
+  );
+  expect(newBeside((one) => ({ ...one, differs: one.differs?.replace("423", "425") }))).toContainEqual(
+    expect.objectContaining({ operation: "POST /in-flight", differs: "unpromised-response 423" }),
+  );
 
   const missing = report.invariants.find(({ id }) => id === "missing-key-is-rejected")?.violations[0];
   expect(missing).toMatchObject({ operation: "POST /missing", scenario: "missing-key" });
