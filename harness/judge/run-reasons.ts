@@ -11,6 +11,7 @@ import { type JudgedWork, workReasons } from "./work-questions.ts";
 interface Judged extends JudgedWork {
   readonly result: Result;
   readonly tellsReplays: boolean | null;
+  readonly hasSeveralIds?: boolean;
 }
 
 export function runReasons(history: RunHistory, scenarios: readonly Judged[]): string[] {
@@ -36,6 +37,10 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
         "look like a replay: add `effects` or `replay.marker` to the target file",
     );
   }
+  if (scenarios.some(({ hasSeveralIds }) => hasSeveralIds) && !isAsked)
+    reasons.push(
+      "a request and its duplicate got different values of `id`, so the service may have executed both. Only its database shows that: add `effects` to a target file",
+    );
   return reasons;
 }
 

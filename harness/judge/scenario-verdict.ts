@@ -14,7 +14,7 @@ import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
 import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
 import { refusalNotes } from "./evidence/excuses/refusals.ts";
 import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
-import { tellsReplays } from "./evidence/responses/relevance.ts";
+import { hasSeveralIds, tellsReplays } from "./evidence/responses/relevance.ts";
 import { type Exhaustion, exhaustionReasons, withoutExhaustion } from "./exhaustion.ts";
 import { despiteFailedRestart } from "./failed-restart.ts";
 import { type Finding, weight, withoutLimits } from "./finding.ts";
@@ -59,6 +59,8 @@ export interface ScenarioVerdict {
   readonly reconciliation: Reconciliation | null;
   /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
   readonly tellsReplays: boolean | null;
+  /** Nothing counts its effects, and one request got several ids. */
+  readonly hasSeveralIds?: boolean;
 }
 
 export type OnShare = (share: number) => void;
@@ -139,6 +141,7 @@ export function judgeScenario(
     openRepeats: reconciled instanceof Error ? [] : openRepeatsIn(history),
     reconciliation,
     tellsReplays: history.related === undefined ? tellsReplays(history) : null,
+    hasSeveralIds: result === "pass" && hasSeveralIds(history),
   };
 }
 

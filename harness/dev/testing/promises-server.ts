@@ -38,7 +38,7 @@ async function respond({ url = "", headers }: IncomingMessage, sent: string): Pr
     if (stored && stored.payload !== payload) return refusal(breaks("mismatch") ? 400 : 422);
     const kept = breaks("headers") ? {} : stored?.response.headers;
     if (stored) return { ...stored.response, headers: { ...kept, "idempotency-replayed": "true" } };
-    if (!mine) return refusal(breaks("in-flight") ? 423 : 409);
+    if (!mine) return refusal(breaks("in-flight") ? 423 : breaks("throttle") ? 429 : 409);
     if (amount < 0 && breaks("validation")) return refusal(400);
     const reply = amount < 0 ? refusal(400) : await order(db, [headers.authorization, item, amount]);
     await db.query("insert into keys values ($1, $2, $3)", store(reply));

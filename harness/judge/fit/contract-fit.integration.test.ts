@@ -73,4 +73,5 @@ test("no contract fits a service that ignores the header", async () => {
   const { report, stdout } = await (await serve({ header: "X-Other-Key" })).run();
   expect(report.fit?.best).toBeNull();
   expect(stdout).toMatch(/no published contract fits[\s\S]*--contract neutral/);
+  expect(report.fit?.neutral.verdict).toBe("inconclusive");
 });

@@ -16,6 +16,7 @@ import {
 import { wasUndisturbed } from "../../dev/testing/naive-responses.ts";
 import { isBorrowed } from "../../dev/testing/naive-telling.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import { extended } from "../extended.ts";
 import { distinctKeysStayDistinct } from "./distinct-keys-stay-distinct.ts";
 
 const check = (sketch: HistorySketch) => distinctKeysStayDistinct.check(sketch.build());
@@ -41,6 +42,17 @@ test("a mismatch for a key that only one request used is a violation", () => {
       },
     ],
   });
+});
+
+test("the status of a mismatch proves no collision while a duplicate is in flight, if nothing is promised for that", () => {
+  const history = new HistorySketch()
+    .attempt({ operation: "first", key: "k1" }, 0, 10, answer(201, { of: "first" }))
+    .attempt({ operation: "second", key: "k2" }, 20, 40, answer(201, { of: "second" }))
+    .attempt({ operation: "second", key: "k2" }, 25, 30, answer(422))
+    .build();
+  const contract = { ...strict, inFlight: { answers: "undocumented", retryAfter: "optional" } } as const;
+  expect(distinctKeysStayDistinct.check(history).result).toBe("fail");
+  expect(distinctKeysStayDistinct.check(extended(history, { contract })).result).toBe("pass");
 });
 
 test("the first response to a key that is marked as a replay is a violation", () => {

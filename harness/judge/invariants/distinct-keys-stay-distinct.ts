@@ -5,7 +5,7 @@ import { type Invariant, type Violation, verdictOf, violation } from "../../mode
 import { describe, excerpt, excerptAround } from "../../model/target/operation.ts";
 import { wasDeclined } from "../evidence/calls/declines.ts";
 import { showsResponseOf } from "../evidence/effects/own-effect.ts";
-import { carries, groupsWithOwnKey, loneFirst } from "../evidence/keys/key-group.ts";
+import { carries, groupsWithOwnKey, isAfter, loneFirst } from "../evidence/keys/key-group.ts";
 import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
@@ -55,7 +55,7 @@ function mistaken(history: History, group: KeyGroup): Violation | null {
   const { contract } = history;
   for (const recorded of withinRetention(contract, group)) {
     if (isConflict(contract, recorded) || !isMismatch(contract, recorded)) continue;
-    if (mayBeInvalid(history, recorded)) continue;
+    if (mayBeInvalid(history, recorded) || mayBeInFlight(history, group, recorded)) continue;
     return violation([recorded], {
       kind: "new-key-refused",
       message:
@@ -65,6 +65,12 @@ function mistaken(history: History, group: KeyGroup): Violation | null {
     });
   }
   return null;
+}
+
+/** Without a promise for a duplicate in flight, its response may have the status of a mismatch. */
+function mayBeInFlight({ contract }: History, { attempts }: KeyGroup, recorded: Recorded): boolean {
+  const overlaps = (one: Recorded): boolean => one !== recorded && !isAfter(one, recorded) && !isAfter(recorded, one);
+  return contract.inFlight.answers === "undocumented" && attempts.some(overlaps);
 }
 
 /** One status can mean a mismatch, an invalid request, or a decline. Only the plain request is known to be valid. */

@@ -46,16 +46,23 @@ const UNREACHED_ROWS_MAX = 5;
 const UNREACHED_NAMES_MAX = 3;
 
 export function routeRows(report: Report): readonly RouteRow[] {
-  const fresh = report.invariants.flatMap(({ violations }) =>
-    violations.map((one) => (isKnown(report, one) ? undefined : one.route)),
-  );
+  const failing = report.invariants.flatMap(({ level, violations }) => (level === "must" ? violations : []));
+  const fresh = failing.filter((one) => !isKnown(report, one));
+  const newProblemOf = (route: string): string | undefined => {
+    const broken = new Set(fresh.flatMap((one) => (one.isOfJourney && one.operation === route ? one.invariant : [])));
+    const harm = worstOf(
+      fresh.map((one) => one.route),
+      route,
+    )?.problem;
+    return harm ?? (report.known && broken.size > 0 ? `breaks the contract (${[...broken].join(", ")})` : undefined);
+  };
   return (report.routes ?? []).map((one) => {
     const { route, result, status = 0, notes = [] } = one;
     // An older report calls a server error a refusal.
     const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // A known failure must not hide a new one on its route.
-    const reason = (result === "fail" && worstOf(fresh, route)?.problem) || one.reason;
+    const reason = (result === "fail" && newProblemOf(route)) || one.reason;
     const [method = "", ...path] = route.split(" ");
     const state = result === "fail" && isAllKnown(report, one) ? "known" : result;
     const ofRepeat =

@@ -80,7 +80,7 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
 
 /** The service may never have made the promises of a contract that its user did not name. */
 function withoutHarm({ run, contract }: History): string {
-  return hasDefaultContract(run.recipe) ? `no harm found, but it differs from ${contract.id}` : "a promise is broken";
+  return hasDefaultContract(run.recipe) ? `no harm proved, but it differs from ${contract.id}` : "a promise is broken";
 }
 
 /** From an equal request that was sent after all earlier ones had their responses. */

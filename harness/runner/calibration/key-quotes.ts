@@ -31,7 +31,11 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
     const inQuotes = await send(stage, contract, endpoint);
     if (isSuccess(stage, inQuotes)) return asWritten;
     if (!isRefusal(contract, inQuotes.outcome)) continue;
-    if (isSuccess(stage, await send(stage, bare, endpoint))) {
+    // A server error may have another cause, so it must come again.
+    const isOfQuotes =
+      isSuccess(stage, await send(stage, bare, endpoint)) &&
+      (inQuotes.outcome.status < 500 || !isSuccess(stage, await send(stage, contract, endpoint)));
+    if (isOfQuotes) {
       const got = `${inQuotes.outcome.status} to ${placement.header}: "…"`;
       const line = `contract.key.placement: { header: ${placement.header} }`;
       return {
@@ -52,5 +56,5 @@ function send(stage: Stage, contract: Contract, endpoint: string): Promise<Sent>
 
 function isRefusal(contract: Contract, outcome: Outcome): outcome is Extract<Outcome, { kind: "responded" }> {
   if (outcome.kind !== "responded" || isToldToWait(contract, outcome)) return false;
-  return outcome.status >= 400 && outcome.status < 500;
+  return outcome.status >= 400 && outcome.status <= 500;
 }

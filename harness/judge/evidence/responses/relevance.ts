@@ -3,17 +3,18 @@
  * not marked, a target that ignores keys looks like a correct one.
  */
 import type { History } from "../../../model/run/history.ts";
-import { endpointOf, isMarkedReplay, isSuccess } from "./responses.ts";
+import { isUnderLoad } from "../../../model/run/shed-load.ts";
+import { groupsWithOwnKey } from "../keys/key-group.ts";
+import { endpointOf, isMarkedReplay, isSuccess, withinRetention } from "./responses.ts";
+import { idsIn } from "./result-ids.ts";
 
 /**
  * Do responses distinguish a replay from a second execution? Null: there was nothing to compare, or the ground truth
  * shows it.
  */
 export function tellsReplays(history: History): boolean | null {
-  const { effects } = history.run.books;
   const downstream = history.run.books.downstream || history.run.dependencies !== undefined;
-  if (effects || [...(history.footprints?.tallies.values() ?? [])].some((own) => own.some(({ isProof }) => isProof)))
-    return null;
+  if (countsEffects(history)) return null;
   const firstBodies = new Map<string, string>();
   let isCompared = false;
   for (const { attempts } of history.operations) {
@@ -30,4 +31,24 @@ export function tellsReplays(history: History): boolean | null {
     else isCompared = true;
   }
   return isCompared ? false : null;
+}
+
+/** One request got successes with different values of `id`. That may name the attempt, but only ground truth could show it. */
+export function hasSeveralIds(history: History): boolean {
+  const isOfKeys = history.related === undefined && !history.run.isReceiver && !isUnderLoad(history.scenario);
+  if (!isOfKeys || history.faults.length > 0 || countsEffects(history)) return false;
+  return groupsWithOwnKey(history).some((group) => {
+    const ids = withinRetention(history.contract, group).flatMap((one) => {
+      const isPlain =
+        one.attempt.fingerprint === group.kinds[0]?.fingerprint && one.attempt.payload.kind === "original";
+      return isPlain && isSuccess(history, one) ? (idsIn(one).get("/id") ?? []) : [];
+    });
+    return new Set(ids).size > 1;
+  });
+}
+
+function countsEffects({ run, footprints }: History): boolean {
+  return (
+    run.books.effects || [...(footprints?.tallies.values() ?? [])].some((own) => own.some(({ isProof }) => isProof))
+  );
 }

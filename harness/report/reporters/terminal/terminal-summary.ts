@@ -6,6 +6,7 @@ import { hasContract, isJoined } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { stateOf } from "../failures/known-text.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { partsLines } from "../parts-text.ts";
@@ -104,7 +105,7 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
     ...(["inconclusive", "skip"] as const).map((one) => count(one) > 0 && `${count(one)} ${VERDICT_WORDS[one]}`),
   ].filter(Boolean);
   const ofKnown = [
-    `no new failure, ${counted(report.causes?.length ?? broken.length, "known failure")}${advice}`,
+    `no new failure, ${counted(toldCauses(report).filter(({ isAdvice }) => !isAdvice).length, "known failure")}${advice}`,
     besideKnown.join(", "),
   ];
   const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);

@@ -93,13 +93,19 @@ test("each route that breaks a promise fails by the check that an operation woul
   expect(replay.stdout).toContain("failed again in 1 of 1");
 }, 240_000);
 
-test("a status that the IETF draft does not have for another payload is no pass, also if another route has the right one", async () => {
-  const flags = ["--only", "other-payload-after-completion"];
-  const { report } = await run(["orders", "mismatch"], { contract: "ietf-07" }, flags);
+test("a status that may have another meaning is no pass, also if another route has the right one", async () => {
+  const flags = [
+    "--only",
+    "other-payload-after-completion,duplicates-against-slow-handler",
+    "--except",
+    "orders-of-equal-requests",
+  ];
+  const { report } = await run(["orders", "mismatch", "throttle"], { contract: "ietf-07" }, flags);
   expect(report.verdict).toBe("inconclusive");
   expect(report.routes).toMatchObject([
     { result: "pass" },
     { result: "inconclusive", reason: expect.stringContaining("gets 400") },
+    { result: "inconclusive", reason: expect.stringContaining("gets 429") },
   ]);
 });
 
