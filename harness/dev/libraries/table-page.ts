@@ -50,7 +50,7 @@ function confirmationText(rows: readonly Row[]): string {
   const confirmed = ofRuns.filter(({ confirmations }) => confirmations.length > 0).length;
   const onlyPlain = findings.length - ofRuns.length;
   return [
-    `[A plain script](../../harness/dev/libraries/plain/experiments.ts) without Idemproof's proxies and judge confirmed ${confirmed} of the ${ofRuns.length} findings of the runs.`,
+    `[A plain script](README.md#make-the-table) without Idemproof's proxies and judge confirmed ${confirmed} of the ${ofRuns.length} findings of the runs.`,
     ...(confirmed < ofRuns.length ? ['The others say "unconfirmed".'] : []),
     ...(onlyPlain > 0 ? [`It made ${onlyPlain} more, which say "script only".`] : []),
   ].join("\n");
