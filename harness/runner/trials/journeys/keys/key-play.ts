@@ -133,8 +133,12 @@ export class KeyPlay {
     const before = await this.#effects();
     const got = await this.send(sent);
     if (got.reading !== "success") return describe(got.outcome);
-    if (!this.#route.run.plays.isEqual(before, await this.#effects())) return "runs";
-    return first && isReplay(got, first) ? "the first response" : describe(got.outcome);
+    const { plays, name } = this.#route.run;
+    const isSame = first !== undefined && isReplay(got, first);
+    // The job of the first request may write meanwhile.
+    const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
+    if (!(isSame && hasJob) && !plays.isEqual(before, await this.#effects())) return "runs";
+    return isSame ? "the first response" : describe(got.outcome);
   }
 
   async #effects() {
