@@ -1,5 +1,6 @@
 /** What the checks of its contract add to the row of a route. */
 import { grouped } from "../../core/grouped.ts";
+import { onceFor } from "../../core/once-for.ts";
 import { type Finding, weight } from "../../judge/finding.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { uncheckedRoutes } from "../../judge/trials/restored/unchecked-routes.ts";
@@ -8,6 +9,10 @@ import type { History } from "../../model/run/history.ts";
 import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import type { ReportedRoute } from "../reported-route.ts";
+
+const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
+  uncheckedRoutes(history, findings),
+);
 
 export function withKeyChecks(
   row: ReportedRoute,
@@ -25,9 +30,7 @@ export function withKeyChecks(
     const result = judgement.result === "fail" ? "fail" : "inconclusive";
     return { ...own, result, reason: `breaks the contract: ${brokenInWords(failed)}` };
   }
-  const open = scenarios.filter(({ history, findings }) =>
-    uncheckedRoutes(history, findings).some(({ route }) => route === row.route),
-  );
+  const open = scenarios.filter((one) => uncheckedIn(one).some(({ route }) => route === row.route));
   const reasons = [
     row.reason,
     open.length > 0 &&
