@@ -48,7 +48,7 @@ export class CiProject {
     return found && relative(this.root, found);
   }
 
-  /** The text of the nearest such file. Empty if there is none. */
+  /** The text of the nearest file with this name. Empty if no such file exists. */
   read(name: string): string {
     const path = this.find(name);
     return path === undefined ? "" : orElse(() => readFileSync(join(this.root, path), "utf8"), "");

@@ -79,7 +79,7 @@ export function invalidPayload(route: KeyedRoute): Promise<HttpRequest | undefin
   return known.found;
 }
 
-/** A text: why there is none. */
+/** Resolves to the request of another user, or to the reason why the test has no such user. */
 export async function otherUser(route: KeyedRoute): Promise<FixedRequest | string> {
   const others = asOtherUsers(route.request, route.all);
   if (others.length === 0) return "the test has one user";
