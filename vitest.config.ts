@@ -8,7 +8,7 @@ import { closingReporter } from "./harness/dev/ci/reporter.ts";
 /** The files that begin first, in this order. Begun last, one of them would keep two cores waiting for it. */
 const LONGEST = [
   /\/(bench|fuzz|explore|load|stores|late-calls)\.long|misbehaving|simulated-server|profiles|\/init\/|shapes/,
-  /\/harness\/(api|cli|terminal|runner|bench|environment|stores)\//,
+  /\/harness\/(api|cli|terminal|runner|journeys|client|bench|load\/command|environment|stores)\//,
   /./,
 ];
 

@@ -1,8 +1,9 @@
 /** Reads and judges the history of a target, and shows how far it is. */
+
+import { readHistory } from "../history/read-history.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import { withProof } from "../judge/proof/proof.ts";
 import type { Invariant } from "../model/run/invariant.ts";
-import { readHistory } from "../recording/read-history.ts";
 import type { Progress } from "../runner/progress.ts";
 
 export async function judgedFile(

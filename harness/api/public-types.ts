@@ -1,7 +1,7 @@
 /** The types of the public API. Users compile what this file imports, so it must not reach types of Node.js or a store. */
 import type { z } from "zod";
+import type { LoadReport as SavedLoad } from "../load/report/load-report.ts";
 import type { targetSchema } from "../model/target/target.ts";
-import type { LoadReport as SavedLoad } from "../report/load/load-report.ts";
 import type { Report as SavedReport } from "../report/report.ts";
 
 type Written = z.input<typeof targetSchema>;

@@ -1,12 +1,12 @@
 /** Judges a stored history, of a target or of a client. */
 
+import { judgeClient } from "../client/judge/judge-client.ts";
+import { clientReportOf } from "../client/report/make-client-report.ts";
 import { Failure, messageOf } from "../core/fail.ts";
-import { judgeClient } from "../judge/client/judge-client.ts";
+import { readAnyHistory } from "../history/read-history.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import { withProof } from "../judge/proof/proof.ts";
-import { readAnyHistory } from "../recording/read-history.ts";
-import { clientReportOf } from "../report/client/make-client-report.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
 import { withFit } from "../report/with-fit.ts";

@@ -1,7 +1,7 @@
 import type { Backends } from "../environment/backend.ts";
-import type { Volume } from "../report/bench/storage-report.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { Choices } from "./measured-operation.ts";
+import type { Volume } from "./report/storage-report.ts";
 import type { Load } from "./schedule.ts";
 import type { Threshold } from "./threshold.ts";
 

@@ -1,8 +1,8 @@
 /** The load of one target over time: offered and achieved rate, and the latency of first uses. */
 import type { Micros } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
-import type { BenchPoint } from "../report/bench/bench-report.ts";
 import type { ClassMeasurement, Measurements } from "./measurements.ts";
+import type { BenchClass } from "./report/bench-class.ts";
+import type { BenchPoint } from "./report/bench-report.ts";
 import { quantile } from "./statistics.ts";
 
 /** With more points, each has too few samples for its percentiles. */

@@ -9,13 +9,13 @@ import { idemproof, type Ran } from "../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Target } from "../model/target/target.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
-import { type BenchReport, benchSchema } from "../report/bench/bench-report.ts";
-import { benchMarkdown } from "../report/reporters/bench/bench-markdown.ts";
-import { differencesPlot, percentilesPlot } from "../report/reporters/bench/bench-plots.ts";
-import { benchTerminal } from "../report/reporters/bench/bench-terminal.ts";
 import { readTarget } from "../target-file/target-file.ts";
 import { bench } from "./bench.ts";
+import type { BenchClass } from "./report/bench-class.ts";
+import { benchMarkdown } from "./report/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "./report/bench-plots.ts";
+import { type BenchReport, benchSchema } from "./report/bench-report.ts";
+import { benchTerminal } from "./report/bench-terminal.ts";
 import type { Load } from "./schedule.ts";
 
 let folder = "";

@@ -12,14 +12,14 @@
 import { join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
 import { endedProcessOf } from "../environment/running-target.ts";
+import { readHistory } from "../history/read-history.ts";
 import { judge } from "../judge/judge.ts";
+import { Sender } from "../load/sender/sender.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
-import { readHistory } from "../recording/read-history.ts";
-import type { BenchReport } from "../report/bench/bench-report.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
@@ -27,8 +27,8 @@ import { finishedReport, judgedBy, type MeasuredTarget } from "./finished-report
 import { type Generated, generate } from "./generator.ts";
 import { withKeyHolders } from "./key-holders.ts";
 import { measuredOperationOf } from "./measured-operation.ts";
+import type { BenchReport } from "./report/bench-report.ts";
 import { blocksIn, type ScheduledRequest, scheduleOf } from "./schedule.ts";
-import { Sender } from "./sender/sender.ts";
 import { TargetBench } from "./target-bench.ts";
 
 const PROGRESS_MS = 2_000;

@@ -5,17 +5,17 @@
  * partitions, is up to each target.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Sender } from "../load/sender/sender.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { type Quantile, SAMPLES_MIN, SHARES } from "../report/bench/bench-report.ts";
-import type { CleanupReport, Tail } from "../report/bench/cleanup-report.ts";
 import { addExpiringRecords, fillError, newPrefix } from "./expired-records.ts";
 import { type Generated, generate } from "./generator.ts";
 import type { LoadTarget } from "./load-target.ts";
 import { type ClassMeasurement, newMeasurement, strayedOf } from "./measurements.ts";
 import { recordQueryOf } from "./record-query.ts";
 import { RecordTables } from "./record-tables.ts";
+import { type Quantile, SAMPLES_MIN, SHARES } from "./report/bench-report.ts";
+import type { CleanupReport, Tail } from "./report/cleanup-report.ts";
 import { type Load, scheduleOf } from "./schedule.ts";
-import type { Sender } from "./sender/sender.ts";
 import { quantile } from "./statistics.ts";
 import { liveRows } from "./table-sizes.ts";
 

@@ -1,11 +1,11 @@
 /** What one request of each class costs, exactly: counted by the stores during single requests, before the load. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BenchClass } from "../report/bench/bench-class.ts";
+import type { Sender } from "../load/sender/sender.ts";
 import { mainDatabases } from "../stores/list.ts";
 import { type Costs, type Meters, requestCosts } from "../stores/request-costs.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
-import type { Sender } from "./sender/sender.ts";
+import type { BenchClass } from "./report/bench-class.ts";
 import { makeUsedKeys, sendSingle } from "./single-request.ts";
 
 /** Requests of each class. */

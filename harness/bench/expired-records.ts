@@ -5,13 +5,13 @@
 import { randomBytes } from "node:crypto";
 import { Failure, messageOf } from "../core/fail.ts";
 import { filledIn } from "../core/placeholder.ts";
+import type { Sender } from "../load/sender/sender.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Stage } from "../runner/stage.ts";
 import { DatabaseError } from "../stores/postgres/session.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { recordQueryOf } from "./record-query.ts";
 import { RecordTables } from "./record-tables.ts";
-import type { Sender } from "./sender/sender.ts";
 
 const PREFIX = "expired-";
 /** Records that `checkFill` adds and takes back. */

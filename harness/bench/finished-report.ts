@@ -1,18 +1,18 @@
 /** Builds the report from everything that a bench has measured and judged. */
 import type { Judgement } from "../judge/judge.ts";
+import { machineFacts } from "../load/machine-facts.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { BENCH_CLASSES } from "../report/bench/bench-class.ts";
-import type { BenchReport, BenchTarget } from "../report/bench/bench-report.ts";
-import type { Volume } from "../report/bench/storage-report.ts";
 import { benchTimelineOf } from "./bench-timeline.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
 import type { Generated } from "./generator.ts";
-import { machineFacts } from "./machine-facts.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { Measurements } from "./measurements.ts";
 import { projectionOf } from "./projection.ts";
+import { BENCH_CLASSES } from "./report/bench-class.ts";
+import type { BenchReport, BenchTarget } from "./report/bench-report.ts";
+import type { Volume } from "./report/storage-report.ts";
 import { resultOf } from "./result.ts";
 import type { MeasuredStorage } from "./storage.ts";
 import { judgeThreshold, type Threshold } from "./threshold.ts";

@@ -1,8 +1,9 @@
 /** Sends many first uses, several at once, to fill the tables of the key records. */
+
+import type { Sender } from "../load/sender/sender.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { ResponseSize } from "./record-sizes.ts";
-import type { Sender } from "./sender/sender.ts";
 import type { LoadPlan, Traffic } from "./traffic.ts";
 
 /** So that the time a handler takes is not spent for every record. */

@@ -3,14 +3,14 @@
  * planned start of a request to the end of its response.
  */
 
+import type { Sender } from "../load/sender/sender.ts";
+import { loopClock, openLoop } from "../load/shapes/open-loop.ts";
 import { isShed } from "../model/run/shed-load.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import type { Start } from "./key-holders.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { type ClassMeasurement, measure, newHistogram } from "./measurements.ts";
-import { loopClock, openLoop } from "./open-loop.ts";
-import type { Sender } from "./sender/sender.ts";
 
 export interface GeneratorOptions {
   readonly sender: Sender;

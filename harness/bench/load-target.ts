@@ -1,10 +1,11 @@
 /** A target under load: where its requests are recorded, what makes them, and what was measured. */
+
+import type { Sender } from "../load/sender/sender.ts";
+import type { LoadAttempt } from "../load/traffic/request-template.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 import { redactedOutcome } from "../model/target/secrets.ts";
 import type { Stage } from "../runner/stage.ts";
 import type { Measurements } from "./measurements.ts";
-import type { LoadAttempt } from "./request-template.ts";
-import type { Sender } from "./sender/sender.ts";
 import type { Traffic } from "./traffic.ts";
 
 export interface LoadTarget {

@@ -8,7 +8,7 @@ import { suggestion } from "../core/nearest-name.ts";
 import { changeableFields } from "../model/target/payload.ts";
 import { withRequest } from "../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
+import type { BenchClass } from "./report/bench-class.ts";
 
 export interface MeasuredOperation {
   /** The operation's baseline and its large variant are further operations of this target. */

@@ -1,7 +1,7 @@
 /** What a bench has measured so far: for each class of a target, the latencies by block, and what was not measured. */
 import { build, type Histogram } from "hdr-histogram-js";
 import type { Micros } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
+import type { BenchClass } from "./report/bench-class.ts";
 import type { Sample } from "./statistics.ts";
 
 /** The largest value of `--timeout`. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Cycle, RecordBytes } from "../report/bench/storage-report.ts";
 import { projectionOf, storedAt } from "./projection.ts";
+import type { Cycle, RecordBytes } from "./report/storage-report.ts";
 
 const SIZE: RecordBytes = { answer: "small", records: 600, body: 200, row: 500, toast: 100, index: 150 };
 const VOLUME = { perDay: 2_000_000, retentionDays: 7 };

@@ -12,7 +12,7 @@
  * to its first size. Until the first records expire, nothing is dead. From then on, the records of one day die each
  * day, until the bloat is complete.
  */
-import type { Cycle, Moment, Projection, RecordBytes, Volume } from "../report/bench/storage-report.ts";
+import type { Cycle, Moment, Projection, RecordBytes, Volume } from "./report/storage-report.ts";
 
 /** The curve goes on beyond the first retention, so that the plateau can be seen. */
 const SHOWN_RETENTIONS = 1.5;

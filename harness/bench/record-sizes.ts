@@ -1,5 +1,5 @@
 /** From the growth of the tables to the bytes of one record. */
-import type { RecordBytes } from "../report/bench/storage-report.ts";
+import type { RecordBytes } from "./report/storage-report.ts";
 import type { Bytes } from "./table-sizes.ts";
 
 export type ResponseSize = RecordBytes["answer"];

@@ -1,5 +1,5 @@
 /** One result for the whole bench, with its reasons. */
-import type { BenchReport, BenchTarget, ThresholdResult } from "../report/bench/bench-report.ts";
+import type { BenchReport, BenchTarget, ThresholdResult } from "./report/bench-report.ts";
 import { cleanupWarnings, type LoadLimits, targetWarnings } from "./warnings.ts";
 
 /**

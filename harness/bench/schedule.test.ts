@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { BENCH_CLASSES, type BenchClass } from "../report/bench/bench-class.ts";
+import { BENCH_CLASSES, type BenchClass } from "./report/bench-class.ts";
 import { blocksIn, type Load, scheduleOf, type TargetClass } from "./schedule.ts";
 
 const classes: readonly TargetClass[] = [0, 1].flatMap((target) =>

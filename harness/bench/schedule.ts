@@ -6,8 +6,8 @@
 import { Failure } from "../core/fail.ts";
 import { type Random, randomOf } from "../core/random.ts";
 import type { Micros } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
-import type { Pace } from "../report/bench/bench-report.ts";
+import type { BenchClass } from "./report/bench-class.ts";
+import type { Pace } from "./report/bench-report.ts";
 
 /** One class of one target. `target` is its index. */
 export interface TargetClass {

@@ -1,8 +1,9 @@
 /** Single requests before the load, one after another. */
+
+import type { Sender } from "../load/sender/sender.ts";
 import { describe } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
-import type { Sender } from "./sender/sender.ts";
+import type { BenchClass } from "./report/bench-class.ts";
 
 /** Enough used keys for the first replays of a load. */
 const USED_KEYS = 3;

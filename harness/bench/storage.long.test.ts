@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { invariants } from "../judge/invariants/list.ts";
-import type { BenchReport } from "../report/bench/bench-report.ts";
-import { benchMarkdown } from "../report/reporters/bench/bench-markdown.ts";
-import { benchTerminal } from "../report/reporters/bench/bench-terminal.ts";
-import { storagePlot } from "../report/reporters/bench/storage-plot.ts";
 import { parseTarget } from "../target-file/target-file.ts";
 import { bench } from "./bench.ts";
+import { benchMarkdown } from "./report/bench-markdown.ts";
+import type { BenchReport } from "./report/bench-report.ts";
+import { benchTerminal } from "./report/bench-terminal.ts";
+import { storagePlot } from "./report/storage-plot.ts";
 
 const SERVER = join(import.meta.dirname, "..", "dev", "testing", "stored-keys-server.js");
 const NOTE_BYTES = 10_000;

@@ -5,9 +5,9 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
+import type { Sender } from "../load/sender/sender.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
-import type { Cycle, StorageReport } from "../report/bench/storage-report.ts";
 import { mainDatabases } from "../stores/list.ts";
 import { DatabaseError } from "../stores/postgres/session.ts";
 import type { StoreGrowth } from "../stores/store.ts";
@@ -17,7 +17,7 @@ import type { MeasuredOperation } from "./measured-operation.ts";
 import { recordQueryOf } from "./record-query.ts";
 import { type Growth, type ResponseSize, recordSizesOf } from "./record-sizes.ts";
 import { RecordTables } from "./record-tables.ts";
-import type { Sender } from "./sender/sender.ts";
+import type { Cycle, StorageReport } from "./report/storage-report.ts";
 import { deadShare, fileBytes, indexGrowth, sumOf, tableSizes } from "./table-sizes.ts";
 
 export type StorageFigures = Omit<StorageReport, "projections">;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { BenchTarget, ClassReport } from "../report/bench/bench-report.ts";
+import type { BenchTarget, ClassReport } from "./report/bench-report.ts";
 import { judgeThreshold, thresholdOf } from "./threshold.ts";
 
 const estimate = (value: number, low: number, high: number) => ({ value, low, high });

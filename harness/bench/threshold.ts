@@ -2,7 +2,9 @@
  * `--threshold 'first-use.p99.difference < 5ms'`: a limit that the key layer must keep. It is met if the whole interval
  * of the figure is within the limit, and missed if the whole interval is beyond it. Otherwise the result is unknown.
  */
-import { BENCH_CLASSES, type BenchClass } from "../report/bench/bench-class.ts";
+
+import { microsIn, mistake, oneOf } from "../load/threshold-text.ts";
+import { BENCH_CLASSES, type BenchClass } from "./report/bench-class.ts";
 import {
   type BenchTarget,
   type ClassReport,
@@ -13,9 +15,8 @@ import {
   type Quantile,
   SAMPLES_MIN,
   type ThresholdResult,
-} from "../report/bench/bench-report.ts";
-import { isDistortedByShed, percentText, shedShareOf } from "../report/bench/bench-shed.ts";
-import { microsIn, mistake, oneOf } from "./threshold-text.ts";
+} from "./report/bench-report.ts";
+import { isDistortedByShed, percentText, shedShareOf } from "./report/bench-shed.ts";
 
 const KINDS = ["absolute", "difference", "ratio"] as const;
 type Kind = (typeof KINDS)[number];

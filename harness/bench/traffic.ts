@@ -4,17 +4,17 @@
  */
 
 import { type Random, randomOf } from "../core/random.ts";
+import { type LoadAttempt, RequestTemplate } from "../load/traffic/request-template.ts";
 import { type AttemptPlan, BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { matchesAny } from "../model/target/contract.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
-import type { BenchClass } from "../report/bench/bench-class.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../runner/sending/operation-names.ts";
 import { hasSuccessStatus } from "../runner/sending/sender.ts";
 import type { Stage } from "../runner/stage.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { ReplicaNumbers } from "./replica-numbers.ts";
-import { type LoadAttempt, RequestTemplate } from "./request-template.ts";
+import type { BenchClass } from "./report/bench-class.ts";
 import { UsedOperations } from "./used-operations.ts";
 
 /**

@@ -1,7 +1,8 @@
 /** Why the figures of a bench cannot be trusted, with what to do about it. */
-import { type BenchTarget, type ClassReport, statusesText } from "../report/bench/bench-report.ts";
-import { SHED_STATUSES } from "../report/bench/bench-shed.ts";
+
 import type { Generated } from "./generator.ts";
+import { type BenchTarget, type ClassReport, statusesText } from "./report/bench-report.ts";
+import { SHED_STATUSES } from "./report/bench-shed.ts";
 import type { Load } from "./schedule.ts";
 
 export interface LoadLimits {

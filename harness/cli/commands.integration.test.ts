@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { idemproof, PROJECT, type Ran, runProcess } from "../dev/testing/command.ts";
-import { ReportDirectory } from "../recording/report-directory.ts";
+import { ReportDirectory } from "../history/report-directory.ts";
 import { reportSchema } from "../report/report.ts";
 
 let directory = "";

@@ -14,7 +14,7 @@ const ERROR = 'new Error("planted with alice-token")';
 
 /** A script for `--import`. It runs `bug` right after the first response is recorded, long before that is written. */
 function afterFirstResponse(bug: string): string {
-  return `import { Journal } from ${moduleAt("recording/journal")};
+  return `import { Journal } from ${moduleAt("history/journal")};
     const { record } = Journal.prototype;
     Journal.prototype.record = function (event) {
       record.call(this, event);

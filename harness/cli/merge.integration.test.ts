@@ -7,7 +7,7 @@ import { type LoadReport, merge, run } from "../api/index.ts";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
 import { SHORT_SCENARIOS, switchableApi } from "../dev/testing/switchable-api.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
-import { loadSchema } from "../report/load/load-report.ts";
+import { loadSchema } from "../load/report/load-report.ts";
 import { type Report, reportSchema } from "../report/report.ts";
 
 const RUN = ["run", "target.yaml", "--quick", "--seed", "7", "--only", SHORT_SCENARIOS.join(",")];

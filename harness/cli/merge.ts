@@ -7,12 +7,12 @@ import { mergeLoads } from "../api/merge/merge-loads.ts";
 import { mergeRuns } from "../api/merge/merge-runs.ts";
 import type { MergeChoices } from "../api/merge/output.ts";
 import { exitCodeOf } from "../core/exit.ts";
-import { loadMarkdown } from "../report/reporters/load/load-markdown.ts";
+import { printLoad } from "../load/command/print-load.ts";
+import { loadMarkdown } from "../load/report/load-markdown.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { collect } from "../terminal/repeatable-options.ts";
 import { folderPath } from "./options/options.ts";
 import { writeJobSummary } from "./output/job-summary.ts";
-import { printLoad } from "./output/load-report.ts";
 import { openPage } from "./output/open-page.ts";
 import { showVerdict } from "./output/verdict.ts";
 

@@ -8,7 +8,7 @@ import type { EnvironmentChoices } from "../api/run/backends.ts";
 import type { GivenAgain } from "../api/target/target-source.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
-import { ReportDirectory } from "../recording/report-directory.ts";
+import { ReportDirectory } from "../history/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { interleavingTitle } from "../report/reporters/failures/interleaving-text.ts";
 import { interruption } from "../terminal/interruption.ts";

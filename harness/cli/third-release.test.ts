@@ -9,7 +9,7 @@ import { storedRun } from "../api/stored-run.ts";
 import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
-import { loadSchema } from "../report/load/load-report.ts";
+import { loadSchema } from "../load/report/load-report.ts";
 import type { Report } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PROJECT } from "../dev/testing/command.ts";
 import { leftAfter, livingOf, portsOf, TEST_RUN } from "../dev/testing/processes.ts";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
-import { readHistory } from "../recording/read-history.ts";
+import { readHistory } from "../history/read-history.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { Reaper } from "./process/reaper.ts";
 

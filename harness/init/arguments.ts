@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { isCurl } from "../detect/curl/words.ts";
 import { ProjectFiles } from "../detect/source/project-files.ts";
-import { isTrafficFile } from "../journeys/files/traffic-file.ts";
+import { isTrafficFile } from "../recordings/files/traffic-file.ts";
 import { type GivenTraffic, givenTraffic } from "./given-traffic.ts";
 import type { InitOptions } from "./options.ts";
 import { type PartialFile, partialAt, requestNamesIn } from "./partial.ts";

@@ -1,7 +1,7 @@
 /** The recorded traffic among the arguments of `init`. It is read before anything starts, so that a bad file fails at once. */
 import { Failure } from "../core/fail.ts";
-import { readTraffic } from "../journeys/files/traffic-file.ts";
-import type { Recorded, Recording } from "../journeys/recorded.ts";
+import { readTraffic } from "../recordings/files/traffic-file.ts";
+import type { Recorded, Recording } from "../recordings/recorded.ts";
 import type { InitOptions } from "./options.ts";
 import type { PartialFile } from "./partial.ts";
 

@@ -1,6 +1,6 @@
 /** A plain `init` offers a test or a recording first. To guess the requests from the code is only its fallback. */
 import { existsSync } from "node:fs";
-import { isTrafficFile } from "../journeys/files/traffic-file.ts";
+import { isTrafficFile } from "../recordings/files/traffic-file.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Dialog } from "./dialog.ts";
 import type { InitOptions } from "./options.ts";

@@ -2,10 +2,10 @@
 import { once } from "node:events";
 import { Failure } from "../core/fail.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
-import type { Recorded } from "../journeys/recorded.ts";
-import { RecordingProxy } from "../journeys/recording-proxy.ts";
 import type { JourneyFile } from "../model/target/journeys.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
+import type { Recorded } from "../recordings/recorded.ts";
+import { RecordingProxy } from "../recordings/recording-proxy.ts";
 import { FailedTest, runTest } from "./journeys/test-run.ts";
 import type { InitOptions } from "./options.ts";
 

@@ -1,8 +1,8 @@
 /** A recording may name several services of one project. The one that `init` has started shows which host it was. */
 import { randomUUID } from "node:crypto";
 import { probeRoute, type Traffic } from "../detect/traffic.ts";
-import { type OwnRequests, ownRequests } from "../journeys/own-requests.ts";
-import type { Recorded } from "../journeys/recorded.ts";
+import { type OwnRequests, ownRequests } from "../recordings/own-requests.ts";
+import type { Recorded } from "../recordings/recorded.ts";
 
 const HOSTS_MAX = 4;
 const ROUTES_MAX = 6;

@@ -5,7 +5,7 @@ import { isCurl } from "../detect/curl/words.ts";
 import { endsWithRoute, segmentsOf } from "../detect/route-words.ts";
 import { ranked, type Sample } from "../detect/sample.ts";
 import { routesIn } from "../detect/source/routes.ts";
-import { isWrite } from "../journeys/routes.ts";
+import { isWrite } from "../recordings/routes.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Project } from "./project/project.ts";
 

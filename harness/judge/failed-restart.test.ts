@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { effect, HistorySketch } from "../dev/testing/history-builder.ts";
+import { historyOf } from "../history/history-builder.ts";
 import type { Event, StageName } from "../model/run/event.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { answer, HistorySketch, lost, SCENARIO } from "../dev/testing/history-builder.ts";
+import { historyOf } from "../history/history-builder.ts";
 import { combine, type Invariant, type Level, type Result, type Verdict, verdictOf } from "../model/run/invariant.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { judge } from "./judge.ts";
 
 const violated = {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
+import { historyOf } from "../history/history-builder.ts";
 import { BENCH_SCENARIO } from "../model/run/scenario.ts";
 import type { Outcome } from "../model/target/operation.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
 

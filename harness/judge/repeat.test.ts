@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts";
+import { historyOf } from "../history/history-builder.ts";
 import type { Remedy } from "../model/run/repeat.ts";
 import { REPEATS_MAX } from "../model/run/tolerances.ts";
 import type { Outcome } from "../model/target/operation.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { atMostOneEffect } from "./invariants/at-most-one-effect.ts";
 import { duplicatesCauseNoServerError } from "./invariants/duplicates-cause-no-server-error.ts";
 import { everyKeyResolves } from "./invariants/every-key-resolves.ts";

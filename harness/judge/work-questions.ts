@@ -1,6 +1,7 @@
 /** What only the owner knows about a job: when it comes back after a fault, and whether it may then repeat a call. */
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
+import { recoveryQuestions } from "../journeys/judge/recovery-question.ts";
 import { STORE_LOSSES } from "../model/run/fault-nature.ts";
 import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
@@ -9,7 +10,6 @@ import { dependencyLine, keyOf, type Route, siteOf } from "../model/run/outbound
 import { isRestored } from "../model/run/related.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { callFindings } from "./ledger/call-findings.ts";
-import { recoveryQuestions } from "./trials/restored/recovery-question.ts";
 
 export interface JudgedWork {
   readonly history: History;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { loadTerminal } from "../report/reporters/load/load-terminal.ts";
 import { conclude } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
 import { mergedLoad } from "./merged-load.ts";
+import { loadTerminal } from "./report/load-terminal.ts";
 import { loadThresholdOf } from "./thresholds.ts";
 
 type Facts = Record<string, unknown>;

@@ -1,11 +1,11 @@
 /** From what a load measured to its result. One process and the merge of several shards conclude in the same way. */
 
-import type { LoadFigures, LoadReport, LoadStep } from "../report/load/load-report.ts";
-import { isLate } from "../report/load/load-steps.ts";
-import { countText, LOAD_INTERRUPTED, rateText, thresholdText, timeText } from "../report/reporters/load/load-words.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
 import { headlineOf } from "./headline.ts";
 import { RATE_MAX } from "./load-plan.ts";
+import type { LoadFigures, LoadReport, LoadStep } from "./report/load-report.ts";
+import { isLate } from "./report/load-steps.ts";
+import { countText, LOAD_INTERRUPTED, rateText, thresholdText, timeText } from "./report/load-words.ts";
 import { isHeld, judgeLoadThreshold, type LoadThreshold, missedLimit, withUsualLimits } from "./thresholds.ts";
 
 type Concluded = "result" | "headline" | "reasons" | "limitedBy" | "held" | "figures" | "peak" | "thresholds";

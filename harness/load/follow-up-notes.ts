@@ -2,7 +2,7 @@
 import { counted } from "../core/counted.ts";
 import { Failure } from "../core/fail.ts";
 import { webhooksOf } from "../model/target/target-dependencies.ts";
-import { countText } from "../report/reporters/load/load-words.ts";
+import { countText } from "./report/load-words.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
 import type { FollowUpSender } from "./traffic/follow-up-sender.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";

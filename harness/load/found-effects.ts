@@ -10,13 +10,13 @@ import { senseOfTable } from "../judge/footprints/usual-names.ts";
 import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import { choicesFor, isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import type { Warning } from "../report/load/load-watched.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { sendAttempt } from "../runner/sending/send-attempt.ts";
 import type { Stage } from "../runner/stage.ts";
 import { rulesOf } from "../runner/tables/table-rules.ts";
 import { mainDatabases } from "../stores/list.ts";
 import type { WrittenRow } from "../stores/written-row.ts";
+import type { Warning } from "./report/load-watched.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
 
 const LOOK_EVERY_MS = 250;

@@ -2,11 +2,11 @@
 
 import { counted } from "../core/counted.ts";
 import type { Harm } from "../model/target/harm.ts";
-import type { LoadFigures, LoadReport } from "../report/load/load-report.ts";
-import { isDuring } from "../report/load/load-steps.ts";
-import { placesOf } from "../report/load/load-watched.ts";
-import { countText, percentText, rateText, timeText } from "../report/reporters/load/load-words.ts";
 import { singleQuestions } from "../report/reporters/questions.ts";
+import type { LoadFigures, LoadReport } from "./report/load-report.ts";
+import { isDuring } from "./report/load-steps.ts";
+import { placesOf } from "./report/load-watched.ts";
+import { countText, percentText, rateText, timeText } from "./report/load-words.ts";
 
 type Concluded = Omit<LoadReport, "headline">;
 

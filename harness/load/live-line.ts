@@ -1,9 +1,9 @@
 /** Once a second: tells how the load is going, and looks whether the target is still there. */
 import { endedProcessOf } from "../environment/running-target.ts";
-import { countText, percentText, rateText, timeText } from "../report/reporters/load/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { Deadline, Phase } from "./deadline.ts";
 import type { Measures } from "./metrics/load-metrics.ts";
+import { countText, percentText, rateText, timeText } from "./report/load-words.ts";
 import { closedSteps } from "./shapes/closed-steps.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 

@@ -1,11 +1,12 @@
 /** Builds the parts of a load whose target is ready: its clients, its judge, and the supervisor of its replicas. */
-import type { Sender } from "../bench/sender/sender.ts";
+
 import { type Random, randomOf } from "../core/random.ts";
 import { usesToxiproxy } from "./fault-list.ts";
 import { Meter } from "./figures/meter.ts";
 import { JudgeThread } from "./judging/judge-thread.ts";
 import { mixFor } from "./measured-load.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
+import type { Sender } from "./sender/sender.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { Clients } from "./traffic/clients.ts";
 import { Requests } from "./traffic/requests.ts";

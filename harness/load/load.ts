@@ -9,12 +9,9 @@
  * The steps after the traffic share one deadline. What it cuts off is a gap in the report.
  */
 
-import { Sender } from "../bench/sender/sender.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { endedProcessOf } from "../environment/running-target.ts";
 import { redacted } from "../model/target/secrets.ts";
-import type { LoadReport } from "../report/load/load-report.ts";
-import { countText } from "../report/reporters/load/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
 import { conclude, type MeasuredLoad } from "./conclusion.ts";
 import { type Deadline, TIME_IS_OVER } from "./deadline.ts";
@@ -27,6 +24,9 @@ import { runningLoad, startJudge, supervise } from "./load-parts.ts";
 import { type LoadEnd, measuredLoad } from "./measured-load.ts";
 import type { Measures } from "./metrics/load-metrics.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
+import type { LoadReport } from "./report/load-report.ts";
+import { countText } from "./report/load-words.ts";
+import { Sender } from "./sender/sender.ts";
 import { type ServiceEnd, waitForService } from "./service-end.ts";
 import { untilIdle } from "./shapes/idle-service.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";

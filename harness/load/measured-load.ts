@@ -1,11 +1,8 @@
 /** Collects what a load has measured and found. */
 
 import { counted } from "../core/counted.ts";
-import type { LoadReport, LoadViolation } from "../report/load/load-report.ts";
-import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load/load-watched.ts";
 import { withFewQuestions } from "../report/remarks/few-questions.ts";
 import { untestedTexts } from "../report/remarks/untested.ts";
-import { countText } from "../report/reporters/load/load-words.ts";
 import { isQuestion } from "../report/reporters/questions.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { usesToxiproxy } from "./fault-list.ts";
@@ -13,6 +10,9 @@ import { faultNotes } from "./fault-notes.ts";
 import type { Findings } from "./judging/findings.ts";
 import type { Mix } from "./load-plan.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
+import type { LoadReport, LoadViolation } from "./report/load-report.ts";
+import { joinedWatched, NOTHING_WATCHED, type Watched } from "./report/load-watched.ts";
+import { countText } from "./report/load-words.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { type OperationMix, sendsKeys } from "./traffic/operation-mix.ts";
 import { unmeasuredLoad } from "./unmeasured-load.ts";

@@ -1,8 +1,6 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
 import { joinedProof } from "../judge/proof/joined-proof.ts";
-import type { Disruption, LoadFigures, LoadReport } from "../report/load/load-report.ts";
-import { joinedWarnings, joinedWatched } from "../report/load/load-watched.ts";
 import { withFewQuestions } from "../report/remarks/few-questions.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";
@@ -10,6 +8,8 @@ import type { MeasuredStep } from "./figures/step-tally.ts";
 import { Tally } from "./figures/tally.ts";
 import { mergedPoints } from "./figures/timeline.ts";
 import { combinedViolations } from "./judging/findings.ts";
+import type { Disruption, LoadFigures, LoadReport } from "./report/load-report.ts";
+import { joinedWarnings, joinedWatched } from "./report/load-watched.ts";
 import { loadThresholdOf } from "./thresholds.ts";
 
 /**

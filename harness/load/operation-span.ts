@@ -1,6 +1,6 @@
 /** Some operations of a load, for a sentence that says what was not checked. */
 import type { Micros } from "../model/target/operation.ts";
-import { countText } from "../report/reporters/load/load-words.ts";
+import { countText } from "./report/load-words.ts";
 
 export interface OperationSpan {
   readonly operations: number;

@@ -1,10 +1,10 @@
 /** After the traffic: waits for the clients and their jobs, then for the service to be idle, and retries open keys. */
 
-import { countText } from "../report/reporters/load/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
 import { TIME_IS_OVER } from "./deadline.ts";
 import { showTimeLeft } from "./live-line.ts";
 import { spanSubject } from "./operation-span.ts";
+import { countText } from "./report/load-words.ts";
 import { untilIdle } from "./shapes/idle-service.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 

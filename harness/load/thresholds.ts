@@ -1,10 +1,11 @@
 /** `--threshold 'p99 < 250ms'`: a limit that the service must keep under load. */
-import { microsIn, mistake, oneOf } from "../bench/threshold-text.ts";
+
+import { QUANTILES } from "../bench/report/bench-report.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { QUANTILES } from "../report/bench/bench-report.ts";
-import type { Disruption, LoadFigures, LoadReport } from "../report/load/load-report.ts";
-import { percentText, rateText, timeText } from "../report/reporters/load/load-words.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
+import type { Disruption, LoadFigures, LoadReport } from "./report/load-report.ts";
+import { percentText, rateText, timeText } from "./report/load-words.ts";
+import { microsIn, mistake, oneOf } from "./threshold-text.ts";
 
 const LATENCIES = [...QUANTILES, "max"] as const;
 const FIGURES = [...LATENCIES, "errors", "shed", "rate", "recovery"] as const;

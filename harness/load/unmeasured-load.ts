@@ -1,8 +1,9 @@
 /** The report of a load before its traffic. It stays so if the load is interrupted by then. */
-import { machineFacts } from "../bench/machine-facts.ts";
+
 import type { Target } from "../model/target/target.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
+import { machineFacts } from "./machine-facts.ts";
 import type { LoadOptions } from "./ready-target.ts";
 
 export function unmeasuredLoad(target: Target, names: readonly string[], options: LoadOptions): MeasuredLoad {

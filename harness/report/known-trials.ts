@@ -7,7 +7,7 @@ import { placeOfWrong } from "../model/run/wrong-place.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
-import { isSameRace, RACES } from "./routes/same-race.ts";
+import { isSameRace, RACES } from "./same-race.ts";
 
 export interface RouteTrial extends ReportedTrial {
   readonly route: string;

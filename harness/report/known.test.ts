@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts";
 import { reportOnRecord } from "../dev/testing/reports-on-record.ts";
+import { historyOf } from "../history/history-builder.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { judge } from "../judge/judge.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { comparedWith, knownFileOf } from "./known.ts";
 import { knownFileSchema, knownFileText } from "./known-file.ts";
 import { reportOf } from "./make-report.ts";

@@ -1,5 +1,6 @@
 /** Makes the finished report from a judgement. */
 
+import { routesIn } from "../journeys/report/route-table.ts";
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
@@ -23,7 +24,6 @@ import { watchedIn } from "./remarks/make-watched.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
 import { fewNames } from "./reporters/few-names.ts";
-import { routesIn } from "./routes/route-table.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
 /** `known` only keeps the causes of known and of new failures apart. */

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { neutral } from "../contracts/neutral.ts";
 import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
+import { historyOf } from "../history/history-builder.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { judge } from "../judge/judge.ts";
 import type { BlockedKey } from "../model/run/blocked-key.ts";
 import type { RunFacts } from "../model/run/event.ts";
 import type { Outcome } from "../model/target/operation.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { reportOf } from "./make-report.ts";
 import { summaryRows } from "./reporters/summary-rows.ts";
 

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { clientGuide } from "../client/report/client-guide.ts";
 import { strict } from "../contracts/strict.ts";
 import { anyRun } from "../dev/testing/arbitrary-run.ts";
 import { disagreementsIn } from "../dev/testing/disagreements.ts";
 import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts";
+import { historyOf } from "../history/history-builder.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import type { WatchedTables } from "../model/run/footprint.ts";
-import { historyOf } from "../recording/history-builder.ts";
-import { clientGuide } from "./client/client-guide.ts";
 import { reportOf } from "./make-report.ts";
 import { summaryOf } from "./make-summary.ts";
 import { upToDate } from "./older-report.ts";

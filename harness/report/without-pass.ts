@@ -1,5 +1,5 @@
 /** An interrupted command never passes, even if the signal came after its last request. */
-import type { BenchReport } from "./bench/bench-report.ts";
+import type { BenchReport } from "../bench/report/bench-report.ts";
 import type { Report } from "./report.ts";
 import { resultOf } from "./reporters/failures/known-text.ts";
 

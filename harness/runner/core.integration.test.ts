@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { writeTargetFolder } from "../dev/testing/target-folder.ts";
-import { readHistory } from "../recording/read-history.ts";
+import { readHistory } from "../history/read-history.ts";
 import type { Report } from "../report/report.ts";
 
 const SERVER = join(import.meta.dirname, "..", "dev", "testing", "commit-retrying-server.js");

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { serving, stageAt } from "../dev/testing/stage.ts";
+import { readHistory } from "../history/read-history.ts";
 import type { Scenario } from "../model/run/scenario.ts";
-import { readHistory } from "../recording/read-history.ts";
 import { runAll, type ScenarioWatch } from "./running-order.ts";
 
 const QUICK = { seed: 1, rounds: 1, samples: 1, concurrency: 2, takesTurns: true };

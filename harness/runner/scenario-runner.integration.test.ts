@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { serving, stageAt } from "../dev/testing/stage.ts";
 import { Failpoints } from "../environment/failpoints.ts";
+import { readHistory } from "../history/read-history.ts";
 import type { Scenario, Step } from "../model/run/scenario.ts";
-import { readHistory } from "../recording/read-history.ts";
 import { play } from "./scenario-runner.ts";
 
 const SCENARIO: Scenario = { id: "tested", title: "", requirement: "", exercises: [], plan: () => ({ skip: "" }) };

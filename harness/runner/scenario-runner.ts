@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import type { Watch } from "../environment/process/supervision.ts";
+import { runJourneys } from "../journeys/run-journeys.ts";
 import type { Scenario, Step } from "../model/run/scenario.ts";
 import { isWorkFault } from "../model/run/work.ts";
 import { FaultRunner } from "./faults/fault-runner.ts";
@@ -14,10 +15,9 @@ import { AttemptBuilder } from "./sending/attempt-builder.ts";
 import { AttemptSteps } from "./sending/attempt-steps.ts";
 import { Sender } from "./sending/sender.ts";
 import type { Again, Stage } from "./stage.ts";
-import { runJourneys } from "./trials/journeys/run-journeys.ts";
 import { runGroups } from "./trials/related/run-groups.ts";
-import type { TrialTools } from "./trials/related/trial.ts";
 import { runFlows } from "./trials/stripe/run-flows.ts";
+import type { TrialTools } from "./trials/trial.ts";
 import { settle, withTheirJobs } from "./work/settle.ts";
 
 export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again> {

@@ -1,11 +1,11 @@
 /** What is needed to reach the target of one environment and its ground truth. The members of a `Stage` build on it. */
 import type { RunningTarget } from "../environment/running-target.ts";
+import type { Journal } from "../history/journal.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { LoadLimits } from "../model/run/load.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Target } from "../model/target/target.ts";
 import type { GroundTruthProbe } from "../probes/ground-truth.ts";
-import type { Journal } from "../recording/journal.ts";
 import type { CallerSessions } from "./sending/caller-sessions.ts";
 import type { OperationSetups } from "./sending/operation-setups.ts";
 import type { SentNames } from "./sending/sent-names.ts";

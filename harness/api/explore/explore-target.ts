@@ -2,10 +2,10 @@
 
 import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { ReportDirectory } from "../../recording/report-directory.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { countOf } from "../../report/replay.ts";
 import type { Report } from "../../report/report.ts";

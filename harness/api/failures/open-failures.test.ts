@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { keepFailures, openFailures } from "./open-failures.ts";
 

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { ReportDirectory } from "../../recording/report-directory.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
 import type { Story } from "../../report/failures/story.ts";
 import type { Report } from "../../report/report.ts";
 import { shownFailure } from "../../report/reporters/failures/shown-failure.ts";

@@ -1,6 +1,8 @@
 /** Runs one batch after another in an environment that stays up, and judges each one at once. */
 
 import { devNull } from "node:os";
+import type { HistoryBuilder } from "../../history/history-builder.ts";
+import { Journal } from "../../history/journal.ts";
 import { weight } from "../../judge/finding.ts";
 import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -12,8 +14,6 @@ import type { Batch, Sequence } from "../../model/run/sequence.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
-import type { HistoryBuilder } from "../../recording/history-builder.ts";
-import { Journal } from "../../recording/journal.ts";
 import { endClients } from "../../runner/claims/last-retries.ts";
 import { readGroundTruth } from "../../runner/last-reading.ts";
 import { watchMachine } from "../../runner/machine-watch.ts";

@@ -1,13 +1,13 @@
 /** One run of the engine in which the search chooses the scenarios. */
 import { namesIn } from "../../core/placeholder.ts";
 import { storeNamed } from "../../environment/store.ts";
+import { HistoryBuilder } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
 import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
-import { HistoryBuilder } from "../../recording/history-builder.ts";
 import { onlyForRun } from "../../runner/calibration/failing-plain.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
 import { planContextOf } from "../../runner/plan-context.ts";

@@ -2,8 +2,8 @@
 
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
 import { type ShardStart, shardText } from "../../model/run/shard.ts";
-import { ReportDirectory } from "../../recording/report-directory.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { withRepeatCalls } from "../failures/repeat-calls.ts";
 import { type EngineChoices, engineOptionsOf } from "../run/engine-options.ts";

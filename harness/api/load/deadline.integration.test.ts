@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { writeLimitedTarget } from "../../dev/testing/limited-target.ts";
 import { mergedLoad } from "../../load/merged-load.ts";
-import { loadTerminal } from "../../report/reporters/load/load-terminal.ts";
+import { loadTerminal } from "../../load/report/load-terminal.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import type { LoadChoices } from "./load-choices.ts";
 import { loadTarget } from "./load-target.ts";

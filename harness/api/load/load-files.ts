@@ -3,9 +3,9 @@ import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
+import { loadMarkdown } from "../../load/report/load-markdown.ts";
+import { type LoadReport, loadSchema } from "../../load/report/load-report.ts";
 import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
-import { type LoadReport, loadSchema } from "../../report/load/load-report.ts";
-import { loadMarkdown } from "../../report/reporters/load/load-markdown.ts";
 import { PAGE, saveReports, writeReportFiles } from "../reports/save-reports.ts";
 import { storedRun } from "../stored-run.ts";
 
@@ -24,8 +24,8 @@ export async function saveLoad(report: LoadReport, directory: string): Promise<v
 }
 
 /** A load imports it before its traffic, because little time is left after Ctrl-C. */
-export function pageCode(): Promise<typeof import("../../report/reporters/html/load/load-page.tsx")> {
-  return import("../../report/reporters/html/load/load-page.tsx");
+export function pageCode(): Promise<typeof import("../../load/report/html/load-page.tsx")> {
+  return import("../../load/report/html/load-page.tsx");
 }
 
 /** The folder may be a project that has a folder "windows" of its own. */

@@ -3,8 +3,8 @@ import { readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
+import { EARLIER_STARTS, readMark, SHARD_FILE } from "../../history/shard-folder.ts";
 import { differencesBetween, type ShardMark, shardText } from "../../model/run/shard.ts";
-import { EARLIER_STARTS, readMark, SHARD_FILE } from "../../recording/shard-folder.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
 /** One start of a shard. */

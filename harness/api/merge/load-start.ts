@@ -2,8 +2,8 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { verdictOfWindow } from "../../load/judging/window-verdict.ts";
+import { type LoadReport, type LoadViolation, loadSchema } from "../../load/report/load-report.ts";
 import { historyOfWindow, WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
-import { type LoadReport, type LoadViolation, loadSchema } from "../../report/load/load-report.ts";
 import { type FoundShard, notAShard } from "./find-shards.ts";
 
 export interface LoadStart extends FoundShard {

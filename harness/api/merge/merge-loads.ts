@@ -1,6 +1,5 @@
 /** What `idemproof merge` and `merge()` do with the shards of `load`. */
 
-import { machineFacts } from "../../bench/machine-facts.ts";
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import { changeLimitOf, isChangeLimit } from "../../load/baseline/change-limit.ts";
@@ -8,9 +7,10 @@ import { withComparison } from "../../load/baseline/comparison.ts";
 import { conclude } from "../../load/conclusion.ts";
 import { Tally } from "../../load/figures/tally.ts";
 import { combinedViolations } from "../../load/judging/findings.ts";
+import { machineFacts } from "../../load/machine-facts.ts";
 import { mergedLoad } from "../../load/merged-load.ts";
+import type { LoadReport } from "../../load/report/load-report.ts";
 import { type ShardMark, shardText } from "../../model/run/shard.ts";
-import type { LoadReport } from "../../report/load/load-report.ts";
 import { readBaseline } from "../load/baseline-file.ts";
 import { DEFAULTS } from "../load/load-choices.ts";
 import { saveLoad } from "../load/load-files.ts";

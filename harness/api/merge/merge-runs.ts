@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { emptyOf, RUN_FILES } from "../../recording/report-directory.ts";
-import { SHARD_FILE } from "../../recording/shard-folder.ts";
+import { emptyOf, RUN_FILES } from "../../history/report-directory.ts";
+import { SHARD_FILE } from "../../history/shard-folder.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 import { knownFiles } from "../failures/known-reports.ts";
 import { saveReportsWith } from "../reports/save-reports.ts";

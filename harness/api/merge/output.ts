@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { ReportDirectory } from "../../recording/report-directory.ts";
-import { SHARD_FILE } from "../../recording/shard-folder.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
+import { SHARD_FILE } from "../../history/shard-folder.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
 export interface MergeChoices {

@@ -1,8 +1,8 @@
 /** After the last trial, plays each recipe once more with the line hook, and adds the lines to its trace. */
 import { devNull } from "node:os";
 import { until } from "../../environment/until.ts";
+import { Journal } from "../../history/journal.ts";
 import { ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
-import { Journal } from "../../recording/journal.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";
 import { manyListeners, type Stages } from "../../runner/running-order.ts";
 import { withLineHook } from "../../runner/trace/hooked-replays.ts";

@@ -3,6 +3,8 @@
 import { devNull } from "node:os";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { HistoryBuilder } from "../../history/history-builder.ts";
+import { Journal } from "../../history/journal.ts";
 import { weight } from "../../judge/finding.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
@@ -14,8 +16,6 @@ import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Trace } from "../../model/run/trace.ts";
 import { quietMsOf } from "../../model/run/work.ts";
-import { HistoryBuilder } from "../../recording/history-builder.ts";
-import { Journal } from "../../recording/journal.ts";
 import { readGroundTruth } from "../../runner/last-reading.ts";
 import { watchMachine } from "../../runner/machine-watch.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";

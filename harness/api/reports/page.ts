@@ -1,10 +1,11 @@
 /** Makes report.html from a judgement and its history. */
+
+import { clientPage } from "../../client/report/client-page.tsx";
+import { recordedPlaces } from "../../history/recorded-places.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { recordedPlaces } from "../../recording/recorded-places.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
 import type { Story } from "../../report/failures/story.ts";
 import type { Report } from "../../report/report.ts";
-import { clientPage } from "../../report/reporters/html/client-page.tsx";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 
 /** `history`: the file that was judged. For a client, `judgement` is null. */

@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
+import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
 import { extended } from "../../judge/extended.ts";
 import { weight } from "../../judge/finding.ts";
 import { withFootprints } from "../../judge/footprints/footprints.ts";
@@ -22,8 +23,7 @@ import type { KnownFile } from "../../report/known-file.ts";
 import { isNewOnRoute } from "../../report/known-routes.ts";
 import { unknownIn } from "../../report/known-trials.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
-import { failedTrialOf } from "../../report/routes/failed-trial.ts";
-import { followsFromRace } from "../../report/routes/same-race.ts";
+import { followsFromRace } from "../../report/same-race.ts";
 import { readInterim } from "../../runner/interim-reading.ts";
 import type { Progress } from "../../runner/progress.ts";
 import type { ScenarioWatch } from "../../runner/running-order.ts";

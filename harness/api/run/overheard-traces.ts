@@ -1,8 +1,8 @@
 /** Gives the causes of a failed group of related messages their steps, which were only in memory so far. */
 import { grouped } from "../../core/grouped.ts";
+import { readHistory } from "../../history/read-history.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
-import { readHistory } from "../../recording/read-history.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import type { Stages } from "../../runner/running-order.ts";

@@ -1,10 +1,11 @@
 /** The history of a run that has not ended. `run` and `explore` judge it to find a failure early. */
+
+import { HistoryBuilder } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
 import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { HistoryBuilder } from "../../recording/history-builder.ts";
 
 export class RecordSoFar {
   readonly #builder = new HistoryBuilder();

@@ -1,7 +1,7 @@
 /** Runs the parts of a target in turn, and gives their verdict once, however the command ends. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { emptyOf, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
+import { emptyOf, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
 import { resultOf } from "../../report/reporters/failures/known-text.ts";
 import { withoutPass } from "../../report/without-pass.ts";
 import type { Progress } from "../../runner/progress.ts";

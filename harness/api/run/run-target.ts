@@ -2,12 +2,12 @@
 
 import { resolve } from "node:path";
 import { warn } from "../../core/warning.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
-import { ReportDirectory } from "../../recording/report-directory.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { withFit } from "../../report/with-fit.ts";

@@ -1,10 +1,10 @@
 /** What every command does for `--shard`: it takes the seed that all shards share, and marks its folder. */
 import { createHash, randomUUID } from "node:crypto";
 import { Failure } from "../../core/fail.ts";
+import { markShard, unmarkShard } from "../../history/shard-folder.ts";
 import { digestOf } from "../../model/run/replay-settings.ts";
 import type { Shard, ShardMark, ShardStart } from "../../model/run/shard.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { markShard, unmarkShard } from "../../recording/shard-folder.ts";
 import { version } from "../package.ts";
 import { SEED_MAX } from "../run/run-size.ts";
 

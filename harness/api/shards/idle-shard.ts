@@ -1,9 +1,10 @@
 /** A shard can have nothing to run. That is no failure and no pass: its verdict is `skip`, and its exit code is 0. */
+
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { isJourneyRun } from "../../report/parts/report-parts.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { z } from "zod";
-import { RUN_FILES } from "../../recording/report-directory.ts";
+import { RUN_FILES } from "../../history/report-directory.ts";
 import { knownFileSchema } from "../../report/known-file.ts";
 import { PART_NAMES } from "../../report/parts/whole.ts";
 import type { TargetParts } from "../target/target-parts.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { isDue, PHASES } from "../../journeys/trials/phases.ts";
 import { KEY_SITUATIONS } from "../../model/run/key-checks.ts";
-import { isDue, PHASES } from "../../runner/trials/journeys/phases.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { chosenScenarios } from "./journey-scenario.ts";
 

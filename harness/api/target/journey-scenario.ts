@@ -1,8 +1,9 @@
 /** On a journey, the id of a scenario selects the trials and the checks that do what it does for operations. */
+
+import { PHASES } from "../../journeys/trials/phases.ts";
 import { isKeySituation, KEY_SITUATIONS } from "../../model/run/key-checks.ts";
 import { isChosen, type RouteChoice } from "../../model/run/route-choice.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import { PHASES } from "../../runner/trials/journeys/phases.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { withRouteChoice } from "./route-selection.ts";
 

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { version } from "../../api/package.ts";
 import { Failure } from "../../core/fail.ts";
+import { readHistory } from "../../history/read-history.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import { withProof } from "../../judge/proof/proof.ts";
 import { isDescribedAsIn } from "../../model/run/replay-settings.ts";
-import { readHistory } from "../../recording/read-history.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
 import { type NamedRunOptions, type NamedTarget, namedRun } from "../named-run.ts";
 

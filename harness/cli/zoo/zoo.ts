@@ -10,7 +10,7 @@ import { exitCodes } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestions } from "../../core/nearest-name.ts";
 import { settleAll } from "../../core/settle-all.ts";
-import { ReportDirectory } from "../../recording/report-directory.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
 import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../../report/matrix/kill-matrix.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { several } from "../../terminal/repeatable-options.ts";

@@ -3,9 +3,9 @@
  * every line; `judged` reads and judges it. The measurement is printed as one line of JSON.
  */
 import { closeSync, openSync, readSync } from "node:fs";
+import { readHistory } from "../../history/read-history.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { readHistory } from "../../recording/read-history.ts";
 import type { Measured } from "./check.ts";
 
 const CHUNK_BYTES = 1024 * 1024;

@@ -4,7 +4,7 @@
  * client.
  */
 import { type LoadTarget, sendAndRecord } from "../../bench/load-target.ts";
-import type { Sender } from "../../bench/sender/sender.ts";
+import type { Sender } from "../../load/sender/sender.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 
 export interface ClosedLoopResult {

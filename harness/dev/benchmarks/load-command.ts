@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import autocannon from "autocannon";
 import { median } from "../../core/median.ts";
-import type { LoadReport } from "../../report/load/load-report.ts";
+import type { LoadReport } from "../../load/report/load-report.ts";
 import { runProcess } from "../testing/command.ts";
 import { startReference, startTrivialServer } from "./load-servers.ts";
 import { soakMemory } from "./soak-memory.ts";

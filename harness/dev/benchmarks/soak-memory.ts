@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { LoadReport } from "../../report/load/load-report.ts";
+import type { LoadReport } from "../../load/report/load-report.ts";
 import { idemproof } from "../testing/command.ts";
 import { writeCreditTarget } from "../testing/credit-target.ts";
 

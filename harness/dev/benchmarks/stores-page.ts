@@ -1,10 +1,10 @@
 /** The page for architects: what each way to keep the promise can do, and what it costs. */
 
-import type { BenchClass } from "../../report/bench/bench-class.ts";
-import type { BenchReport, BenchTarget } from "../../report/bench/bench-report.ts";
+import type { BenchClass } from "../../bench/report/bench-class.ts";
+import type { BenchReport, BenchTarget } from "../../bench/report/bench-report.ts";
+import { costText, differenceText, loadText, machineText, NOTHING } from "../../bench/report/bench-words.ts";
+import { bytesText, volumeText } from "../../bench/report/storage-words.ts";
 import type { Report } from "../../report/report.ts";
-import { costText, differenceText, loadText, machineText, NOTHING } from "../../report/reporters/bench/bench-words.ts";
-import { bytesText, volumeText } from "../../report/reporters/bench/storage-words.ts";
 import { table } from "../docs/markdown.ts";
 import { APPROACHES, type Approach, OBSERVED, type Observed } from "./store-approaches.ts";
 

@@ -42,7 +42,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
   ],
   ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
 
-  ["harness/cli/load/traffic.long", "harness/cli/load/watching.long", "harness/cli/load/keyless.long"],
+  ["harness/load/command/traffic.long", "harness/load/command/watching.long", "harness/load/command/keyless.long"],
   ["harness/init/init.long", "harness/cli/again.long", "harness/cli/without-failpoints.long"],
   ["harness/cli/again-keep.long", "harness/cli/keep.long"],
   ["harness/init/sources.long", "harness/init/proposal/propose.long"],
@@ -60,7 +60,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/init/journeys/journeys.integration": [
     ["that fails ends init", "that hangs ends init", "that sends nothing ends init"],
   ],
-  "harness/runner/trials/journeys/journeys.integration": [
+  "harness/journeys/journeys.integration": [
     ["check-then-pay", "last-seat-sold-twice", "refused-buyer-pays", "box-office"].map(
       (one) => `${one} has the same verdict on restored`,
     ),
@@ -71,28 +71,28 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "with `cache: false`",
     "stores its own port is not cloned",
   ],
-  "harness/runner/trials/journeys/large-services.integration": [
+  "harness/journeys/large-services.integration": [
     "an installer with a slow restart",
     ["a short link cost no route", "that noise hides no race"],
   ],
-  "harness/runner/trials/journeys/mocks.integration": [
+  "harness/journeys/mocks.integration": [
     ["gets lines with which it passes", "own mock passes", "leaves only that route undecided"],
   ],
   "harness/init/start/given-command.integration": [["starts without the migration", "starts with the options alone"]],
-  "harness/runner/trials/journeys/own-causes.integration": [
+  "harness/journeys/own-causes.integration": [
     "each route of the club fails",
     "waits for a sweep is a",
     "signs up later",
   ],
-  "harness/runner/trials/journeys/races.integration": [
+  "harness/journeys/races.integration": [
     ["races fail for a distant limit", "with locks, these races pass", "each step of a held race"],
   ],
-  "harness/runner/trials/journeys/true-pass.integration": [
+  "harness/journeys/true-pass.integration": [
     ["named as logs,", "named as logs beside", "named as records of keys", "named without a meaning"],
     ["each defect of the studio fails", "the repaired studio passes"],
     ["the tries of a job need no answer", "while the snapshot lists it"],
   ],
-  "harness/runner/trials/journeys/slow-services.long": ["the delayed job of an earlier request"],
+  "harness/journeys/slow-services.long": ["the delayed job of an earlier request"],
   "harness/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
   "harness/api/run/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
@@ -185,7 +185,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["keys-of-tokens", "amount-rounded", "key-ends-with-job", "unnamed-second-job"],
     ["endless-jobs", "failed-with-effect", "done-without-effect", "vanishing-jobs"],
   ],
-  "harness/cli/client/client.long": [
+  "harness/client/command/client.long": [
     [
       "that never ends",
       "sends 10,000 requests",
@@ -195,7 +195,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ],
     ["a client may ask for its order", "in a batch, a refusal also hits", "the outcome can come from the output"],
   ],
-  "harness/cli/client/stutter.long": [["'no retries'", "'runs once'", "'hidden effect'", "'new keys'"]],
+  "harness/client/command/stutter.long": [["'no retries'", "'runs once'", "'hidden effect'", "'new keys'"]],
   "harness/cli/coverage.long": [
     ["race", "group", "stripe", "click", "scheduled", "ticket"].flatMap((row) =>
       ["run", "explore", "fuzz", "load"].map((one) => `the cell ${row} and ${one}`),
@@ -212,7 +212,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/init/sources.long": [
     ["a curl command may send a form", "an answer 202 is followed", "a PUT that ignores keys"],
   ],
-  "harness/cli/load/load.long": [
+  "harness/load/command/load.long": [
     ["finds the capacity", "passes the reference with faults", "begins with a kill"],
     ["queues under overload", "shed load misses a threshold", "queue is longer than its retention"],
     [
@@ -222,7 +222,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
       "starts only the replicas that",
     ],
   ],
-  "harness/cli/load/keyless.long": [["no key is sent", "needs the effect", "leave its state unfinished"]],
+  "harness/load/command/keyless.long": [["no key is sent", "needs the effect", "leave its state unfinished"]],
   "harness/cli/keep.long": ["--keep ends everything"],
   "harness/cli/late-calls.long": [
     ["names: 'yes'", "names: 'no'"],

@@ -33,7 +33,7 @@ const flaky = (action: string, options = "{}"): string => `
   import { idemproof } from ${urlOf("../testing/command.js")};
   import { judge } from ${urlOf("../../judge/judge.js")};
   import { invariants } from ${urlOf("../../judge/invariants/list.js")};
-  import { readHistory } from ${urlOf("../../recording/read-history.js")};
+  import { readHistory } from ${urlOf("../../history/read-history.js")};
   const at = (name) => import.meta.dirname + "/" + name;
   let tries = 0;
   test("it", ${options}, async () => { if (tries++ === 0) { ${action}; throw new Error("first try"); } });`;

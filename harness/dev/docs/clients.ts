@@ -1,10 +1,10 @@
 /** The reference for clients: the keys of a client file, the scenarios, the invariants, and the faults of the mock. */
 
+import { clientInvariants } from "../../client/judge/invariants/list.ts";
+import { clientScenarios } from "../../client/play/scenarios.ts";
 import { strict } from "../../contracts/strict.ts";
-import { clientInvariants } from "../../judge/client/invariants/list.ts";
 import { clientSchema } from "../../model/client/client.ts";
 import { RESPONSE_FAULTS } from "../../model/client/response-fault.ts";
-import { clientScenarios } from "../../runner/client/scenarios.ts";
 import { formOf } from "../../target-file/schema/form.ts";
 import { KeyTables } from "./key-tables.ts";
 import { code, table, text } from "./markdown.ts";

@@ -26,12 +26,12 @@ export async function referencePages(): Promise<readonly Page[]> {
     page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
     page(
       "docs/reference/client-file.md",
-      "harness/model/client/client.ts, runner/client, and judge/client",
+      "harness/model/client/client.ts, client/play, and client/judge",
       clientsPage(),
     ),
     page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
     page("docs/reference/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
-    page("docs/reference/policy.md", "harness/judge/trials/restored/*policy.ts", policyPage()),
+    page("docs/reference/policy.md", "harness/journeys/judge/*policy.ts", policyPage()),
     page(
       "docs/reference/tolerances.md",
       `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`,

@@ -1,6 +1,6 @@
 /** The page that says how much each difference of a journey matters. Its tables are those that the judge applies. */
-import { POLICY, type Rule } from "../../judge/trials/restored/policy.ts";
-import { RESPONSE_POLICY } from "../../judge/trials/restored/response-policy.ts";
+import { POLICY, type Rule } from "../../journeys/judge/policy.ts";
+import { RESPONSE_POLICY } from "../../journeys/judge/response-policy.ts";
 import { code, table } from "./markdown.ts";
 
 const INTRODUCTION = `# The policy of journeys

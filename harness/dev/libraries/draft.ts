@@ -1,9 +1,9 @@
 /** Does a library follow the IETF draft? `idemproof run --url --contract ietf-07` on its running server decides. */
 import { join } from "node:path";
 import { Reaper } from "../../environment/process/reaper.ts";
+import { readHistory } from "../../history/read-history.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { readHistory } from "../../recording/read-history.ts";
 import { foundIn } from "../../report/failures/found.ts";
 import { idemproof } from "../testing/command.ts";
 import type { Library } from "./library.ts";

@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { readHistory } from "../../history/read-history.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { readHistory } from "../../recording/read-history.ts";
 import { type Cell, cellOf } from "./cell.ts";
 import { type DraftResult, draftResult } from "./draft.ts";
 import type { Library } from "./library.ts";

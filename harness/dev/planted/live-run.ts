@@ -6,8 +6,8 @@
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
+import { Journal } from "../../history/journal.ts";
 import { addressOf, atAddress } from "../../probes/address.ts";
-import { Journal } from "../../recording/journal.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import { postgres } from "../../stores/postgres/store.ts";
 import { plantAtStandIns } from "./live-calls.ts";

@@ -7,7 +7,7 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { randomOf } from "../../core/random.ts";
-import { readHistory } from "../../recording/read-history.ts";
+import { readHistory } from "../../history/read-history.ts";
 import { drawn } from "../ci/part.ts";
 import { recordResult } from "../ci/results.ts";
 import { plantedInto } from "./histories.ts";

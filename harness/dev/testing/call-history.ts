@@ -1,8 +1,9 @@
 /** Adds calls to dependencies to a sketched history. */
+
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Outbound, OutboundCall } from "../../model/run/outbound.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import type { HistorySketch } from "./history-builder.ts";
 
 export const CHARGE = { dependency: "pay", route: "POST /charges", noun: "charge" };

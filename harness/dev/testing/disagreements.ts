@@ -3,11 +3,11 @@
  * stories. It takes the violations from the judgement, and not from the summary that the views share.
  */
 
+import { clientGuide } from "../../client/report/client-guide.ts";
 import { strict } from "../../contracts/strict.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
-import { clientGuide } from "../../report/client/client-guide.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { columnOf } from "../../report/matrix/matrix-column.ts";

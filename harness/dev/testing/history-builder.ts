@@ -1,12 +1,12 @@
 /** Builds small histories for tests. Every field has a default, so that a test names only what matters to it. */
 
 import { strict } from "../../contracts/strict.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
 import type { Effect, Event, GroundTruthReading, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type Attempt, fingerprintOf, type Headers, type Outcome, type Payload } from "../../model/target/operation.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 
 export const SCENARIO = "tested";
 

@@ -1,5 +1,5 @@
 /** Load reports of an imagined service with a capacity of 850 operations per second, for tests of the page. */
-import { type LoadFigures, type LoadReport, type LoadStep, loadSchema } from "../../report/load/load-report.ts";
+import { type LoadFigures, type LoadReport, type LoadStep, loadSchema } from "../../load/report/load-report.ts";
 import { benchesOnRecord } from "./reports-on-record.ts";
 
 const CAPACITY = 850;

@@ -1,7 +1,7 @@
 /** Reports of the first release, without time and machine, and benches that show what its one bench does not. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BenchReport, type BenchTarget, benchSchema } from "../../report/bench/bench-report.ts";
+import { type BenchReport, type BenchTarget, benchSchema } from "../../bench/report/bench-report.ts";
 import { upToDate } from "../../report/older-report.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { PROJECT } from "./command.ts";

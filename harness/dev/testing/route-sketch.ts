@@ -1,4 +1,6 @@
 /** Builds the report of a journey for tests. A clean request of each route inserts one row into its table. */
+
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
@@ -7,7 +9,6 @@ import type { RestoredGroup } from "../../model/run/related.ts";
 import type { RestoredRoute, TrialEnd } from "../../model/run/restored.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { reportOf } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";

@@ -5,11 +5,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { loadScenarios } from "../../api/scenarios.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
 import type { ServerChoices } from "./simulated-choices.ts";
 import type { Defect } from "./simulated-defects.ts";

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { Failure } from "../../core/fail.ts";
 import { Environment } from "../../environment/environment.ts";
 import type { Failpoints } from "../../environment/failpoints.ts";
-import { Journal } from "../../recording/journal.ts";
+import { Journal } from "../../history/journal.ts";
 import { runFactsOf } from "../../runner/run-facts.ts";
 import { openStage, type Stage } from "../../runner/stage.ts";
 import { STORES } from "../../stores/list.ts";

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
+import { readClient } from "../../client/client-file.ts";
 import type { DescribedClient, Place } from "../../model/client/client.ts";
 import type { Account } from "../../model/run/account.ts";
-import { readClient } from "../../target-file/client-file.ts";
 import { Reaper } from "../process/reaper.ts";
 import { listen } from "./addresses.ts";
 import { type MockOptions, mockApi } from "./mock-api.ts";

@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { readyPathsIn } from "../../detect/source/routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
-import type { Recorded } from "../../journeys/recorded.ts";
+import type { Recorded } from "../../recordings/recorded.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
 import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";

@@ -1,8 +1,8 @@
 /** A saved journey signs its webhooks itself, so it must know the secret that the service checks them with. */
 import { hash } from "node:crypto";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { isSigned, SIGNING_VARIABLE } from "../../journeys/player/signatures.ts";
-import type { Recorded } from "../../journeys/recorded.ts";
+import { isSigned, SIGNING_VARIABLE } from "../../recordings/player/signatures.ts";
+import type { Recorded } from "../../recordings/recorded.ts";
 
 /** A made-up value for each such variable of the code. Every known scheme accepts its form. */
 export function signingSecrets(

@@ -4,7 +4,7 @@ import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.t
 import { loadScenarios } from "../../api/scenarios.ts";
 import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { Failure } from "../../core/fail.ts";
-import { routeQuestions } from "../../judge/trials/restored/repeat-question.ts";
+import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { ScenarioWatch } from "../../runner/running-order.ts";

@@ -1,8 +1,9 @@
 /** The recorder of a run, without checkpoints. A test that passes through it meets what it meets in a run. */
-import { type Recorded, recorded } from "../../journeys/recorded.ts";
+
+import { allTextsOf } from "../../journeys/record/exact-request.ts";
+import { Recorder } from "../../journeys/record/recorder.ts";
+import { type Recorded, recorded } from "../../recordings/recorded.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
-import { allTextsOf } from "../../runner/trials/journeys/exact-request.ts";
-import { Recorder } from "../../runner/trials/journeys/recorder.ts";
 
 export interface TestProxy extends AsyncDisposable {
   readonly url: string;

@@ -8,11 +8,11 @@ import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
 import { failedProcessText } from "../../environment/work/failed-process.ts";
-import type { Recorded } from "../../journeys/recorded.ts";
-import { lineOf } from "../../journeys/routes.ts";
+import { tellingCount } from "../../journeys/record/request-count.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { tellingCount } from "../../runner/trials/journeys/request-count.ts";
+import type { Recorded } from "../../recordings/recorded.ts";
+import { lineOf } from "../../recordings/routes.ts";
 import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;

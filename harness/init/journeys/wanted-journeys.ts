@@ -2,7 +2,7 @@
 import { parse, relative, resolve } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Written } from "../../detect/sample.ts";
-import { isWrite } from "../../journeys/routes.ts";
+import { isWrite } from "../../recordings/routes.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
 import { type InitOptions, SQLITE } from "../options.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { leavesIn } from "../../detect/sample.ts";
-import { recorded } from "../../journeys/recorded.ts";
 import { spellingsOf } from "../../model/target/payload.ts";
 import { formText, formValue } from "../../model/target/payload-form.ts";
+import { recorded } from "../../recordings/recorded.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { withBody } from "./given-request.ts";
 

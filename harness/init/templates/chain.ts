@@ -3,11 +3,11 @@
  * deposit before a transfer. Each try has new users and things, so that no earlier request helps it.
  */
 import { ranked } from "../../detect/sample.ts";
-import { hasWorked, type Player } from "../../journeys/linking/player.ts";
-import type { Linked, Step } from "../../journeys/linking/step.ts";
-import { type Texts, variantsOf, withTexts } from "../../journeys/linking/unique-values.ts";
-import type { Reply } from "../../journeys/recorded.ts";
-import { isAboutAccount, isWrite, lineOf } from "../../journeys/routes.ts";
+import { hasWorked, type Player } from "../../recordings/linking/player.ts";
+import type { Linked, Step } from "../../recordings/linking/step.ts";
+import { type Texts, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import type { Reply } from "../../recordings/recorded.ts";
+import { isAboutAccount, isWrite, lineOf } from "../../recordings/routes.ts";
 import { parentsOf, type Roles } from "./roles.ts";
 
 export interface Chain {

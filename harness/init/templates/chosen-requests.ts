@@ -1,11 +1,11 @@
 /** Which recorded requests are replayed, and which of them stands for each operation. */
 
 import { ranked, type Sample } from "../../detect/sample.ts";
-import { hasKey } from "../../journeys/linking/keyed.ts";
-import { Linking } from "../../journeys/linking/linking.ts";
-import type { Step } from "../../journeys/linking/step.ts";
-import type { Recorded } from "../../journeys/recorded.ts";
-import { endsSession, isWrite, lineOf } from "../../journeys/routes.ts";
+import { hasKey } from "../../recordings/linking/keyed.ts";
+import { Linking } from "../../recordings/linking/linking.ts";
+import type { Step } from "../../recordings/linking/step.ts";
+import type { Recorded } from "../../recordings/recorded.ts";
+import { endsSession, isWrite, lineOf } from "../../recordings/routes.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 import type { Refused, Replay } from "./replay.ts";
 

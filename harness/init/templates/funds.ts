@@ -3,12 +3,12 @@
  * so a transfer seems to need no deposit. Spending them shows that it does, and which recorded write fills the wallet.
  */
 import { ranked, type Sample } from "../../detect/sample.ts";
-import { AMOUNT } from "../../journeys/linking/keyed.ts";
-import { hasWorked, type Player } from "../../journeys/linking/player.ts";
-import { type Slot, slotsOf, withSlots } from "../../journeys/linking/slots.ts";
-import type { Step } from "../../journeys/linking/step.ts";
-import { marksOf, variantsOf, withTexts } from "../../journeys/linking/unique-values.ts";
-import { isAboutAccount, isWrite, lineOf } from "../../journeys/routes.ts";
+import { AMOUNT } from "../../recordings/linking/keyed.ts";
+import { hasWorked, type Player } from "../../recordings/linking/player.ts";
+import { type Slot, slotsOf, withSlots } from "../../recordings/linking/slots.ts";
+import type { Step } from "../../recordings/linking/step.ts";
+import { marksOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import { isAboutAccount, isWrite, lineOf } from "../../recordings/routes.ts";
 import { neededBy } from "./chain.ts";
 import type { Role, Roles } from "./roles.ts";
 

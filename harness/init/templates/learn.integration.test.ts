@@ -4,9 +4,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { TEST_PASSWORD } from "../../detect/test-values.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import { WALLETS_IN_MEMORY } from "../../dev/testing/wallet-service.ts";
-import { httpRecording } from "../../journeys/files/http-file.ts";
-import { Secrets } from "../../journeys/linking/secrets.ts";
-import { type Recorded, type Recording, recorded } from "../../journeys/recorded.ts";
+import { httpRecording } from "../../recordings/files/http-file.ts";
+import { Secrets } from "../../recordings/linking/secrets.ts";
+import { type Recorded, type Recording, recorded } from "../../recordings/recorded.ts";
 import { type Learned, learnTraffic, type Wishes } from "./learn.ts";
 
 const USER = { email: "mia@shop.example", password: "hunter2-Secret" };

@@ -6,19 +6,19 @@
 import type { Refusal } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import { ranked } from "../../detect/sample.ts";
-import { withScriptAdvice } from "../../journeys/files/script-variables.ts";
-import type { Variables } from "../../journeys/files/variables.ts";
-import { basesFor, SAME_BASE } from "../../journeys/linking/base-path.ts";
-import { type Known, Linking, type Way } from "../../journeys/linking/linking.ts";
-import { tokenLinks } from "../../journeys/linking/links.ts";
-import { offersIn } from "../../journeys/linking/offers.ts";
-import { hasWorked, type Player, refusesCaller } from "../../journeys/linking/player.ts";
-import type { Secrets } from "../../journeys/linking/secrets.ts";
-import { type Link, type Linked, Names, type Step } from "../../journeys/linking/step.ts";
-import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/linking/unique-values.ts";
-import type { Recorded, Reply } from "../../journeys/recorded.ts";
-import { isAboutAccount, isLogin, isWrite, lineOf } from "../../journeys/routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { withScriptAdvice } from "../../recordings/files/script-variables.ts";
+import type { Variables } from "../../recordings/files/variables.ts";
+import { basesFor, SAME_BASE } from "../../recordings/linking/base-path.ts";
+import { type Known, Linking, type Way } from "../../recordings/linking/linking.ts";
+import { tokenLinks } from "../../recordings/linking/links.ts";
+import { offersIn } from "../../recordings/linking/offers.ts";
+import { hasWorked, type Player, refusesCaller } from "../../recordings/linking/player.ts";
+import type { Secrets } from "../../recordings/linking/secrets.ts";
+import { type Link, type Linked, Names, type Step } from "../../recordings/linking/step.ts";
+import { uniqueValuesOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import type { Recorded, Reply } from "../../recordings/recorded.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "../../recordings/routes.ts";
 import { switchesIn } from "./switches.ts";
 
 export interface Refused extends Linked {

@@ -4,13 +4,13 @@
  */
 import { isLasting } from "../../detect/lasting-resources.ts";
 import type { Leaf, Sample } from "../../detect/sample.ts";
-import { hasKey } from "../../journeys/linking/keyed.ts";
-import { isId } from "../../journeys/linking/links.ts";
-import { offersIn } from "../../journeys/linking/offers.ts";
-import { hasWorked, type Player } from "../../journeys/linking/player.ts";
-import { isSecretSlot } from "../../journeys/linking/secrets.ts";
-import { type Slot, slotName, slotsOf } from "../../journeys/linking/slots.ts";
-import type { Linked, Step } from "../../journeys/linking/step.ts";
+import { hasKey } from "../../recordings/linking/keyed.ts";
+import { isId } from "../../recordings/linking/links.ts";
+import { offersIn } from "../../recordings/linking/offers.ts";
+import { hasWorked, type Player } from "../../recordings/linking/player.ts";
+import { isSecretSlot } from "../../recordings/linking/secrets.ts";
+import { type Slot, slotName, slotsOf } from "../../recordings/linking/slots.ts";
+import type { Linked, Step } from "../../recordings/linking/step.ts";
 import {
   marksOf,
   mayName,
@@ -20,8 +20,8 @@ import {
   uniqueValuesOf,
   variantsOf,
   withTexts,
-} from "../../journeys/linking/unique-values.ts";
-import { isAboutAccount, isLogin, isWrite, nameOf } from "../../journeys/routes.ts";
+} from "../../recordings/linking/unique-values.ts";
+import { isAboutAccount, isLogin, isWrite, nameOf } from "../../recordings/routes.ts";
 import { withNewNumbers } from "../proposal/used-up.ts";
 
 export interface Role {

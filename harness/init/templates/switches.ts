@@ -2,12 +2,12 @@
  * Finds a recorded write that switches off what others need, such as one that disables the only wallet of a user. An
  * earlier write must switch it on again: that shows the cause of a refusal, and lets the replay go on.
  */
-import { AMOUNT, hasKey } from "../../journeys/linking/keyed.ts";
-import { hasWorked, type Player } from "../../journeys/linking/player.ts";
-import { slotsOf } from "../../journeys/linking/slots.ts";
-import type { Linked, Step } from "../../journeys/linking/step.ts";
-import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/linking/unique-values.ts";
-import { isAboutAccount, isWrite, lineOf, pathOf } from "../../journeys/routes.ts";
+import { AMOUNT, hasKey } from "../../recordings/linking/keyed.ts";
+import { hasWorked, type Player } from "../../recordings/linking/player.ts";
+import { slotsOf } from "../../recordings/linking/slots.ts";
+import type { Linked, Step } from "../../recordings/linking/step.ts";
+import { uniqueValuesOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import { isAboutAccount, isWrite, lineOf, pathOf } from "../../recordings/routes.ts";
 
 export interface Switch {
   readonly off: Step;

@@ -1,9 +1,9 @@
 /** Writes a request with its chain as a sample: shared steps go into the caller's `setup`, and the others into its own. */
 import { namesIn } from "../../core/placeholder.ts";
 import { ranked, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
-import type { Link, Linked, Step } from "../../journeys/linking/step.ts";
-import { withTexts } from "../../journeys/linking/unique-values.ts";
-import { nameOf } from "../../journeys/routes.ts";
+import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
+import { withTexts } from "../../recordings/linking/unique-values.ts";
+import { nameOf } from "../../recordings/routes.ts";
 import type { RecordedCaller } from "./caller.ts";
 import { marksIn } from "./chain.ts";
 import type { Roles } from "./roles.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { HistorySketch } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import { requestShape } from "../../model/run/footprint.ts";
 import { choicesFor, type Sample, type TableReading, type Trait, type Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 

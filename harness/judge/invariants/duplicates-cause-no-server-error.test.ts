@@ -20,11 +20,11 @@ import {
   toldToWait,
   underFault,
 } from "../../dev/testing/naive-responses.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { duplicatesCauseNoServerError } from "./duplicates-cause-no-server-error.ts";
 
 const check = (sketch: HistorySketch) => duplicatesCauseNoServerError.check(sketch.build());

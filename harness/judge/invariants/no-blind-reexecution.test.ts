@@ -4,8 +4,8 @@ import { strict } from "../../contracts/strict.ts";
 import { agreesWith, historiesWith, variedContract } from "../../dev/testing/arbitrary-history.ts";
 import { answer, type CallSketch, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { isForgotten, requestsOf, resultOf } from "../../dev/testing/naive.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { judge } from "../judge.ts";
 import { noBlindReexecution } from "./no-blind-reexecution.ts";
 

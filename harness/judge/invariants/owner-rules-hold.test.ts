@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RuleReading, RuleRow, RuleRows } from "../../model/run/owner-rules.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { repeatIn } from "../../report/replay.ts";
 import { summaryRows } from "../../report/reporters/summary-rows.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
-import { historyOf } from "../../recording/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { serviceRecovers } from "./service-recovers.ts";
 
 const PROBES = 30;

@@ -12,7 +12,7 @@ import {
   turnedAway,
   underFault,
 } from "../../dev/testing/naive-responses.ts";
-import { historyOf } from "../../recording/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { unrelatedKeysAreUnaffected } from "./unrelated-keys-are-unaffected.ts";
 
 const check = (sketch: HistorySketch) => unrelatedKeysAreUnaffected.check(sketch.build());

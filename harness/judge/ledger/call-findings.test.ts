@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../model/run/outbound.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { watchedCalls } from "../../report/remarks/call-warnings.ts";

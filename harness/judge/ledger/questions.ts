@@ -2,6 +2,7 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
+import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { PROCESSOR, routeAt } from "../../model/run/outbound.ts";
@@ -12,7 +13,6 @@ import { unreadWriteReasons, unwatchedStoreReason } from "../../model/run/watch-
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
-import { routeQuestions } from "../trials/restored/repeat-question.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
 import { harmsOf } from "./harm.ts";

@@ -1,4 +1,7 @@
 /** The ledger of related messages. All messages about one object together are one operation. */
+
+import type { Assessment } from "../../journeys/judge/assessment.ts";
+import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { olderMeasure } from "../../model/run/older-files.ts";
@@ -12,8 +15,6 @@ import {
 import type { Harm } from "../../model/target/harm.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import type { Assessment } from "../trials/restored/assessment.ts";
-import { assessmentsOf } from "../trials/restored/route-tallies.ts";
 import { type Account, harmsOf } from "./harm.ts";
 
 export interface RelatedEntry extends Account {

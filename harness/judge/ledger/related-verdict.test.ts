@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 

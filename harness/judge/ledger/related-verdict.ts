@@ -1,10 +1,11 @@
 /** Turns the ledger of related messages into the verdict of an invariant. */
+
+import { routeProof } from "../../journeys/judge/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { isRestored, winnersOf } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
-import { routeProof } from "../trials/restored/route-violation.ts";
 import { isLost, isTwice } from "./harm.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { plantedInto } from "../../dev/planted/histories.ts";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../dev/testing/group-sketch.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { ACCEPTED, type RelatedGroup, type RelatedMeasure } from "../../model/run/related.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 import { groupPlaces } from "./group-places.ts";

@@ -1,5 +1,6 @@
 /** Every place of a run into which a defect can be planted. */
 
+import { routePlaces } from "../../journeys/judge/route-places.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Memory } from "../footprints/memory.ts";
 import { callPlaces } from "./call-places.ts";
@@ -7,7 +8,6 @@ import { groupPlaces } from "./group-places.ts";
 import type { Place, PlaceFinder } from "./place.ts";
 import { queryPlaces } from "./query-places.ts";
 import { refundPlaces } from "./refund-places.ts";
-import { routePlaces } from "./route-places.ts";
 import { tablePlaces } from "./table-places.ts";
 
 export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memory): readonly Place[] {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { failureIsRefunded } from "../invariants/failure-is-refunded.ts";
 import { judge } from "../judge.ts";
 import { Planter } from "./planter.ts";

@@ -1,8 +1,8 @@
 /** `--threshold 'p99 < baseline + 10%'`: a limit for the change from an earlier load. */
 
-import { microsIn, mistake, oneOf } from "../../bench/threshold-text.ts";
-import { COMPARED, type ComparedFigure } from "../../report/load/load-baseline.ts";
-import { isShare } from "../../report/reporters/load/baseline-lines.ts";
+import { isShare } from "../report/baseline-lines.ts";
+import { COMPARED, type ComparedFigure } from "../report/load-baseline.ts";
+import { microsIn, mistake, oneOf } from "../threshold-text.ts";
 import { scopeOf } from "../thresholds.ts";
 
 export interface ChangeLimit {

@@ -1,9 +1,9 @@
 /** What a comparison takes from a load.json, and whether two loads are comparable. */
 
 import { olderLoadLimit } from "../../model/run/older-files.ts";
-import type { ComparedLoad } from "../../report/load/load-baseline.ts";
-import type { LoadFigures, LoadReport } from "../../report/load/load-report.ts";
-import { percentText, rateText } from "../../report/reporters/load/load-words.ts";
+import type { ComparedLoad } from "../report/load-baseline.ts";
+import type { LoadFigures, LoadReport } from "../report/load-report.ts";
+import { percentText, rateText } from "../report/load-words.ts";
 
 /** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
 const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { failedLoad, loadSketch, loadSketches } from "../../dev/testing/load-sketch.ts";
-import { type LoadReport, loadSchema } from "../../report/load/load-report.ts";
-import { loadPage } from "../../report/reporters/html/load/load-page.tsx";
-import { loadMarkdown } from "../../report/reporters/load/load-markdown.ts";
-import { loadTerminal } from "../../report/reporters/load/load-terminal.ts";
+import { loadPage } from "../report/html/load-page.tsx";
+import { loadMarkdown } from "../report/load-markdown.ts";
+import { type LoadReport, loadSchema } from "../report/load-report.ts";
+import { loadTerminal } from "../report/load-terminal.ts";
 import { changeLimitOf } from "./change-limit.ts";
 import { comparedLoad } from "./compared-load.ts";
 import { withComparison } from "./comparison.ts";

@@ -1,8 +1,9 @@
 /** Adds the change from an earlier load to a concluded report. Its limits never steer a search, and never hide harm. */
-import type { Baseline, Comparison } from "../../report/load/load-baseline.ts";
-import type { LoadReport } from "../../report/load/load-report.ts";
-import { changeText, valueText } from "../../report/reporters/load/baseline-lines.ts";
-import { thresholdText } from "../../report/reporters/load/load-words.ts";
+
+import { changeText, valueText } from "../report/baseline-lines.ts";
+import type { Baseline, Comparison } from "../report/load-baseline.ts";
+import type { LoadReport } from "../report/load-report.ts";
+import { thresholdText } from "../report/load-words.ts";
 import { type ChangeLimit, keepsLimit } from "./change-limit.ts";
 import { comparedLoad, differencesOf, valuesIn } from "./compared-load.ts";
 

@@ -1,6 +1,6 @@
 /** Counts each operation and request of a load: in its step, over time, and for the live line. */
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadFigures, LoadStep } from "../../report/load/load-report.ts";
+import type { LoadFigures, LoadStep } from "../report/load-report.ts";
 import type { RecoveryWatch } from "./recovery-watch.ts";
 import { StepTally } from "./step-tally.ts";
 import { Tally } from "./tally.ts";

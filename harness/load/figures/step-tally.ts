@@ -1,6 +1,6 @@
 /** The tally of one step of a load. It also sees whether the service keeps up, and whether the generator does. */
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadStep } from "../../report/load/load-report.ts";
+import type { LoadStep } from "../report/load-report.ts";
 import { Tally } from "./tally.ts";
 
 /** The backlog may grow by this share of the operations, or by a few, before the service counts as behind. */

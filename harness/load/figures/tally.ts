@@ -3,7 +3,7 @@
 import { decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
 import { type Digits, newHistogram, recordLatency } from "../../bench/measurements.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadFigures } from "../../report/load/load-report.ts";
+import type { LoadFigures } from "../report/load-report.ts";
 
 const COUNTS = ["operations", "notStarted", "completed", "requests", "shed", "errors"] as const;
 

@@ -1,5 +1,5 @@
 /** The tallies of a load over time. When there are too many, neighbours merge, so that a soak needs no more memory. */
-import type { LoadPoint } from "../../report/load/load-report.ts";
+import type { LoadPoint } from "../report/load-report.ts";
 import { Tally } from "./tally.ts";
 
 const POINTS_MAX = 512;

@@ -3,8 +3,8 @@
  * two users add twice as much, and learn what a repeat gets.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Chosen } from "../../journeys/users/script.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
+import type { Chosen } from "../../recordings/users/script.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { isRead, type Journey, type JourneyStep, lacksSecret } from "./journey.ts";
 import type { SumReader } from "./sum-reader.ts";

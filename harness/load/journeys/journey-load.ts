@@ -1,5 +1,5 @@
 /** A load whose operations are whole journeys. It has the shapes, faults, and figures of any load, and is judged by sums. */
-import { Sender } from "../../bench/sender/sender.ts";
+
 import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
@@ -7,7 +7,6 @@ import { CallCuts } from "../../environment/dependencies/call-cuts.ts";
 import { contractOfJourney } from "../../model/target/journeys.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import type { LoadReport } from "../../report/load/load-report.ts";
 import type { MeasuredLoad } from "../conclusion.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import { FAULT_IDS, usesToxiproxy } from "../fault-list.ts";
@@ -19,6 +18,8 @@ import { concluded, DONE, endOf, INTERRUPTED, runTraffic, unlessInterrupted } fr
 import { pacedLoad, randomFor } from "../load-parts.ts";
 import { faultGaps, measuredFigures } from "../measured-load.ts";
 import { type LoadOptions, possibleFaults } from "../ready-target.ts";
+import type { LoadReport } from "../report/load-report.ts";
+import { Sender } from "../sender/sender.ts";
 import { untilIdle } from "../shapes/idle-service.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
 import { checkOperationsOf } from "../thresholds.ts";

@@ -1,7 +1,8 @@
 /** A journey as a load plays it, with what the recordings and the clean plays have shown. */
-import type { ScriptStep } from "../../journeys/users/script.ts";
+
 import type { RouteAnswer } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
+import type { ScriptStep } from "../../recordings/users/script.ts";
 import type { Sums } from "./sums.ts";
 
 export interface JourneyStep {

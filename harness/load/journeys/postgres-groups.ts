@@ -1,5 +1,5 @@
 /** Lets PostgreSQL add up its tables. The rows of a long load would not fit into memory. */
-import { isNamedAsAmount, isState } from "../../judge/trials/restored/roles/names.ts";
+import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
 import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import type { RowGroup } from "./sums.ts";

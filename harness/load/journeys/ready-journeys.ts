@@ -1,20 +1,20 @@
 /** Starts a target, and makes its journeys fit for many users. Nothing stands between the service and its stores. */
 import { devNull } from "node:os";
 import { join } from "node:path";
-import { Sender } from "../../bench/sender/sender.ts";
 import { Failure } from "../../core/fail.ts";
 import { type Backends, serversIn, urlOf } from "../../environment/backend.ts";
 import { Environment } from "../../environment/environment.ts";
+import { Journal } from "../../history/journal.ts";
+import { makeLogs } from "../../history/report-directory.ts";
+import { RestorableTarget } from "../../journeys/play/restorable-target.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { Journal } from "../../recording/journal.ts";
-import { makeLogs } from "../../recording/report-directory.ts";
 import type { Progress } from "../../runner/progress.ts";
 import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
-import { RestorableTarget } from "../../runner/trials/checkpoints/restorable-target.ts";
 import { STORES } from "../../stores/list.ts";
 import { PLAIN_TIMEOUT_MS } from "../ready-target.ts";
+import { Sender } from "../sender/sender.ts";
 import { directTransport, type Transport } from "../traffic/transport.ts";
 import { CleanPlays, type Stop } from "./clean-plays.ts";
 import { isEffect } from "./effects.ts";

@@ -4,17 +4,17 @@ import { resolve } from "node:path";
 import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
-import { scriptOf } from "../../journeys/users/script-writer.ts";
-import { isState } from "../../judge/trials/restored/roles/names.ts";
+import { isState } from "../../journeys/judge/roles/names.ts";
+import { type Checkpoint, holds } from "../../journeys/play/checkpoint.ts";
+import type { RestorableTarget } from "../../journeys/play/restorable-target.ts";
+import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
+import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
+import { unreadBodies } from "../../journeys/record/request-content.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
+import { scriptOf } from "../../recordings/users/script-writer.ts";
 import type { Stage } from "../../runner/stage.ts";
-import { type Checkpoint, holds } from "../../runner/trials/checkpoints/checkpoint.ts";
-import type { RestorableTarget } from "../../runner/trials/checkpoints/restorable-target.ts";
-import { type JourneyRequest, requestsOf } from "../../runner/trials/journeys/journey-requests.ts";
-import { recordTest, TestFailure } from "../../runner/trials/journeys/record-test.ts";
-import { unreadBodies } from "../../runner/trials/journeys/request-content.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
 
 /** Each counter jumps by another multiple of this, so that an id shows which table it is from. */

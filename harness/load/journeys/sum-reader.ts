@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { RecentMap } from "../../core/recent-map.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { type OpenedStores, openStores } from "../../journeys/play/open-stores.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { Stage } from "../../runner/stage.ts";
-import { type OpenedStores, openStores } from "../../runner/trials/checkpoints/open-stores.ts";
 import { PostgresGroups } from "./postgres-groups.ts";
 import { addTable, growth, type RowGroup, type Site, type Sums } from "./sums.ts";
 

@@ -1,6 +1,6 @@
 /** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
-import { isNamedAsAmount, isState } from "../../judge/trials/restored/roles/names.ts";
-import { saysFailed } from "../../judge/trials/restored/signs.ts";
+import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
+import { saysFailed } from "../../journeys/judge/signs.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 

@@ -1,12 +1,12 @@
 /** One virtual user: the values that are its own, and what each response means for it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { fieldText } from "../../core/field.ts";
-import { requestFor, takeValues, type UserValues } from "../../journeys/users/script.ts";
+import { readingOf } from "../../journeys/play/readings.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
+import { requestFor, takeValues, type UserValues } from "../../recordings/users/script.ts";
 import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
-import { readingOf } from "../../runner/trials/checkpoints/readings.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { JourneyStep } from "./journey.ts";
 

@@ -9,7 +9,7 @@ import { totalsCountOnce } from "../../judge/invariants/totals-count-once.ts";
 import { type Account, harmsOf } from "../../judge/ledger/harm.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import type { LoadViolation } from "../../report/load/load-report.ts";
+import type { LoadViolation } from "../report/load-report.ts";
 import { type Findings, NO_FINDINGS } from "./findings.ts";
 
 export interface LoadAccount extends Account {

@@ -1,14 +1,8 @@
 /** What the judge has found in one window, or in many. Times are in milliseconds on the clock of the histories. */
 import { counted } from "../../core/counted.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
-import type { JudgedLoad, LoadReport, LoadViolation } from "../../report/load/load-report.ts";
-import {
-  joinedWarnings,
-  joinedWatched,
-  NOTHING_WATCHED,
-  type Warning,
-  type Watched,
-} from "../../report/load/load-watched.ts";
+import type { JudgedLoad, LoadReport, LoadViolation } from "../report/load-report.ts";
+import { joinedWarnings, joinedWatched, NOTHING_WATCHED, type Warning, type Watched } from "../report/load-watched.ts";
 
 /** Further ones say nothing new to the reader. */
 const GAPS_MAX = 3;

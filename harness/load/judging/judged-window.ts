@@ -4,10 +4,10 @@ import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hashOf } from "../../core/random.ts";
+import { effectsByReference } from "../../history/ground-truth.ts";
 import type { Event, GroundTruthReading, StageName } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { effectsByReference } from "../../recording/ground-truth.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
 import { verdictOfWindow, type WindowVerdict } from "./window-verdict.ts";
 

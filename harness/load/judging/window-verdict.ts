@@ -1,5 +1,6 @@
 /** Judges the history of one window, and keeps what the report of the load needs of it. */
 
+import { readHistory } from "../../history/read-history.ts";
 import { callShares } from "../../judge/evidence/calls/untied-calls.ts";
 import { type Finding, weight } from "../../judge/finding.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -10,10 +11,9 @@ import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { describe } from "../../model/target/operation.ts";
-import { readHistory } from "../../recording/read-history.ts";
-import type { LoadViolation } from "../../report/load/load-report.ts";
-import { NOTHING_WATCHED } from "../../report/load/load-watched.ts";
 import { watchedIn } from "../../report/remarks/make-watched.ts";
+import type { LoadViolation } from "../report/load-report.ts";
+import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import { type Findings, rankOf } from "./findings.ts";
 
 const ATTEMPTS_LISTED_MAX = 8;

@@ -1,8 +1,8 @@
 /** A short history from the file of a window. Each planted defect judges it again, and a whole window would take too long. */
 import { readFile } from "node:fs/promises";
+import { HistoryBuilder } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { HistoryBuilder } from "../../recording/history-builder.ts";
 
 /** For each operation of the target file. With the default mix, some of them have a retry. */
 export const EXCERPT_KEYS_MAX = 50;

@@ -2,9 +2,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadStep } from "../../report/load/load-report.ts";
 import { injectFaults } from "../fault-schedule.ts";
 import type { StepTally } from "../figures/step-tally.ts";
+import type { LoadStep } from "../report/load-report.ts";
 import { runAutocannon } from "../traffic/autocannon-transport.ts";
 import { directTransport } from "../traffic/transport.ts";
 import { closedSteps } from "./closed-steps.ts";

@@ -1,5 +1,5 @@
 /** The steps of `--connections`. */
-import type { LoadStep } from "../../report/load/load-report.ts";
+import type { LoadStep } from "../report/load-report.ts";
 
 const WARM_UP_MS = 1_000;
 

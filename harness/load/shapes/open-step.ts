@@ -1,10 +1,10 @@
 /** One step of an open loop: it starts each operation at its time, however many are still in flight. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { openLoop } from "../../bench/open-loop.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadStep } from "../../report/load/load-report.ts";
 import type { StepTally } from "../figures/step-tally.ts";
+import type { LoadStep } from "../report/load-report.ts";
+import { openLoop } from "./open-loop.ts";
 import type { PacedLoad } from "./running-load.ts";
 import { StartClock, tickMsOf } from "./start-clock.ts";
 

@@ -1,14 +1,14 @@
 /** A load whose target is ready: all that its steps need. */
 
-import type { Sender } from "../../bench/sender/sender.ts";
 import type { Random } from "../../core/random.ts";
 import type { CallCuts } from "../../environment/dependencies/call-cuts.ts";
-import type { Disruption } from "../../report/load/load-report.ts";
 import type { Aim } from "../aimed-faults.ts";
 import type { Deadline } from "../deadline.ts";
 import type { FaultId } from "../fault-list.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadPlan } from "../load-plan.ts";
+import type { Disruption } from "../report/load-report.ts";
+import type { Sender } from "../sender/sender.ts";
 import type { Clients } from "../traffic/clients.ts";
 import type { Sent, TrafficParts } from "../traffic/operation.ts";
 import type { Replicas, Transport } from "../traffic/transport.ts";

@@ -3,8 +3,8 @@
  * request, and interrupts a target on the same machine. So while many requests are in flight, it starts several in one tick.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { LoopClock } from "../../bench/open-loop.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import type { LoopClock } from "./open-loop.ts";
 
 /** A tick starts at most this share of the requests in flight. So it lasts at most this share of their latency. */
 const SHARE_MAX = 0.1;

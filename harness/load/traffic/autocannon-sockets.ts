@@ -6,7 +6,7 @@
  */
 import { Socket } from "node:net";
 import type autocannon from "autocannon";
-import { OWN_SOCKETS, type Sockets } from "../../bench/sender/sender.ts";
+import { OWN_SOCKETS, type Sockets } from "../sender/sender.ts";
 
 /** What autocannon's types leave out. */
 interface Internals {

@@ -4,9 +4,9 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import autocannon from "autocannon";
-import type { LoadRequest } from "../../bench/sender/load-request.ts";
-import { Sender } from "../../bench/sender/sender.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import type { LoadRequest } from "../sender/load-request.ts";
+import { Sender } from "../sender/sender.ts";
 import { socketsOf } from "./autocannon-sockets.ts";
 import type { Replicas, Transport } from "./transport.ts";
 import { WriteBatches } from "./write-batches.ts";

@@ -5,7 +5,7 @@
 import { neutral } from "../../contracts/neutral.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
-import { isRedirect } from "../../runner/trials/related/known-responses.ts";
+import { isRedirect } from "../../runner/trials/known-responses.ts";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 

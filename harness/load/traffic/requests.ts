@@ -1,5 +1,5 @@
 /** Writes the requests of a load from templates. It remembers nothing about an operation, so a soak needs no more memory. */
-import { type LoadAttempt, RequestTemplate } from "../../bench/request-template.ts";
+
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
@@ -7,6 +7,7 @@ import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { hasFollowUps, type MixedOperation, type OperationMix } from "./operation-mix.ts";
 import { OwnRequests } from "./own-requests.ts";
+import { type LoadAttempt, RequestTemplate } from "./request-template.ts";
 import { RowTurns } from "./row-turns.ts";
 import type { Turn } from "./turns.ts";
 

@@ -1,11 +1,11 @@
 /** One table of awkward responses for all our senders: of a run, of a bench or an open loop, and of a closed loop. */
 import { describe, expect, test } from "vitest";
-import { Sender } from "../../bench/sender/sender.ts";
 import { sendOnce } from "../../burst/send-once.ts";
 import { keepAliveServer, untilClosed } from "../../dev/testing/keep-alive-server.ts";
 import { answers, CREATED, created, indeterminate, REQUEST, stalls } from "../../dev/testing/raw-responses.ts";
 import { RawServer } from "../../dev/testing/raw-server.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
+import { Sender } from "../sender/sender.ts";
 import { type AutocannonOptions, runAutocannon } from "./autocannon-transport.ts";
 
 const LONG_MS = 60_000;

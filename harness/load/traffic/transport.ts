@@ -1,7 +1,8 @@
 /** How the requests of a load reach the replicas. */
-import type { LoadRequest } from "../../bench/sender/load-request.ts";
-import type { Sender } from "../../bench/sender/sender.ts";
+
 import type { Outcome } from "../../model/target/operation.ts";
+import type { LoadRequest } from "../sender/load-request.ts";
+import type { Sender } from "../sender/sender.ts";
 
 /**
  * Calls `write` when it sends the request, with the replica that gets it. `turn` says which replica the client would

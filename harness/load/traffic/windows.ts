@@ -4,10 +4,10 @@
  */
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { Journal } from "../../history/journal.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { Journal } from "../../recording/journal.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { windowPrefix } from "./markers.ts";

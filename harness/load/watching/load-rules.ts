@@ -8,11 +8,11 @@ import { grouped } from "../../core/grouped.ts";
 import { ownerRulesHold } from "../../judge/invariants/owner-rules-hold.ts";
 import { goneText, type RuleReading, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import type { LoadViolation } from "../../report/load/load-report.ts";
-import { NOTHING_WATCHED } from "../../report/load/load-watched.ts";
 import { quietMsOf } from "../../runner/rules/record-rules.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import { type Findings, gapOf, NO_FINDINGS, together } from "../judging/findings.ts";
+import type { LoadViolation } from "../report/load-report.ts";
+import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
 
 /** A rule may read whole tables, so the pause grows until the readings take this share of the time. */

@@ -7,9 +7,9 @@ import type { Shard } from "../../model/run/shard.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { countText } from "../../report/reporters/load/load-words.ts";
 import { type Decision, decisionOn, type LoadAccount, violationOf } from "../judging/account-findings.ts";
 import { type Findings, gapOf, NO_FINDINGS, omission } from "../judging/findings.ts";
+import { countText } from "../report/load-words.ts";
 import type { Balance, Conservation } from "./conservation.ts";
 
 /** What the watch knows of a place, beside its numbers. */

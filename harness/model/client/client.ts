@@ -6,7 +6,7 @@ import { z } from "zod";
 import { type Contract, contractOverridesSchema, LEVELS, status } from "../target/contract.ts";
 import { headers, json, pointer, route, text } from "../target/schema-text.ts";
 
-/** In the order of the report. Each has a file of that name in `judge/client/invariants/`. */
+/** In the order of the report. Each has a file of that name in `client/judge/invariants/`. */
 export const CLIENT_INVARIANT_IDS = [
   "key-is-sent",
   "one-key-per-operation",

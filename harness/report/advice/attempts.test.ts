@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HistorySketch } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { hasOtherCredential } from "./attempts.ts";
 
 /** Of three attempts in a row: does the second, and does the third have another credential than the first? */

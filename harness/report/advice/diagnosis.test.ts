@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { storiesOf } from "../failures/make-story.ts";
 import { reportOf } from "../make-report.ts";
 import { reportSchema } from "../report.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../dev/testing/group-sketch.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
 
 test("a status that went back leads its cause, although a wrong number needs fewer messages", () => {

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Step as PlanStep } from "../../model/run/scenario.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { nextToMinimise } from "../failures/causes.ts";
 import { reportOf } from "../make-report.ts";
 import { toldCauses } from "../reporters/failures/told-causes.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Trait } from "../../model/run/writes.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
 import { toldCauses } from "../reporters/failures/told-causes.ts";
 

@@ -1,6 +1,7 @@
 /** The violations that a report lists, and their causes. */
 
 import { grouped } from "../../core/grouped.ts";
+import { type IsKnown, routeFailuresOf } from "../../journeys/report/route-causes.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History } from "../../model/run/history.ts";
 import { candidatesOf } from "../advice/candidates.ts";
@@ -12,7 +13,6 @@ import { withExperiment } from "../advice/minimised.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../report.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { reportedViolation } from "../reported-violation.ts";
-import { type IsKnown, routeFailuresOf } from "../routes/route-causes.ts";
 import { recipeFor } from "./make-recipe.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];

@@ -1,6 +1,7 @@
 /** Joins the reports of the parts of a target file, so that the usual reporters show one summary and one verdict. */
 
 import { grouped } from "../../core/grouped.ts";
+import { joinedRoutes } from "../../journeys/report/route-table.ts";
 import { together } from "../../judge/reconciliation.ts";
 import { worstOf } from "../../model/run/invariant.ts";
 import { missesWrites } from "../older-report.ts";
@@ -10,7 +11,6 @@ import { omittedIn } from "../remarks/uncalled.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { resultOf } from "../reporters/failures/known-text.ts";
 import type { Warning } from "../reporters/questions.ts";
-import { joinedRoutes } from "../routes/route-table.ts";
 import { joinedSummary } from "./join-summaries.ts";
 import { idIn, type JoinedReport, textsFromParts } from "./report-parts.ts";
 import { isIdleShard } from "./shard-report.ts";

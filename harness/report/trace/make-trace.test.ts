@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Trace, TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
-import { historyOf } from "../../recording/history-builder.ts";
 import { faultWords } from "../failures/fault-words.ts";
 import { reportOf } from "../make-report.ts";
 import type { ReportedViolation } from "../report.ts";

@@ -1,5 +1,6 @@
 /** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
 
+import { routeRemarks } from "../../journeys/report/route-remarks.ts";
 import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
 import { keylessRemarks } from "./keyless-remarks.ts";
@@ -13,7 +14,6 @@ import {
   turningPoint,
   wrongResponse,
 } from "./response-marks.ts";
-import { routeRemarks } from "./route-remarks.ts";
 import type { Deed, Remark } from "./timeline.ts";
 import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";

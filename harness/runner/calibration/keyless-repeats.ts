@@ -7,7 +7,7 @@ import { redactedOutcome } from "../../model/target/secrets.ts";
 import { contractOf, type Target } from "../../model/target/target.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
-import { KnownResponses } from "../trials/related/known-responses.ts";
+import { KnownResponses } from "../trials/known-responses.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
 
 /** Two objects show which parts of a response vary. */

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { readClient } from "../../client/client-file.ts";
 import { redirectWarnings } from "../../core/warning.ts";
 import { mistakesIn } from "../../dev/testing/target-text.ts";
-import { readClient } from "../client-file.ts";
 import { readTarget } from "../target-file.ts";
 
 const CLEAN = `name: shop

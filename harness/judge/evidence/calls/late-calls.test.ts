@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
 import type { CallSite, OutboundCall } from "../../../model/run/outbound.ts";
 import { LOAD_SCENARIO } from "../../../model/run/scenario.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { watchedCalls } from "../../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../../invariants/acknowledged-effect-exists.ts";
 import { oneDownstreamOperation } from "../../invariants/one-downstream-operation.ts";

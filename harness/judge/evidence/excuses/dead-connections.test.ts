@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 
 /** Replica 0 has lost a request. Later a request of an interleaving makes one statement, and gets a server error. */

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
 import { waitsForIdle } from "../../../model/run/lock-wait.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { duplicatesCauseNoServerError } from "../../invariants/duplicates-cause-no-server-error.ts";
 import { everyKeyResolves } from "../../invariants/every-key-resolves.ts";
 import { lockAdvice } from "../../ledger/outlasted-lease.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import { lifetimeOf, signatureOf } from "../../../model/target/signature.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { onceCompletedAlwaysCompleted } from "../../invariants/once-completed-always-completed.ts";
 
 test.each([

@@ -1,14 +1,14 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 
 import { grouped } from "../../../core/grouped.ts";
+import { callQuestions, routeQuestions } from "../../../journeys/judge/repeat-question.ts";
+import { routeFootprints, routeObstacles } from "../../../journeys/judge/route-notes.ts";
+import { routeTallies } from "../../../journeys/judge/route-tallies.ts";
 import type { Footprints, Question, WatchedTables } from "../../../model/run/footprint.ts";
 import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../../../model/run/related.ts";
 import { gapsIn } from "../../../model/run/watch-gaps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { keyQuestion } from "../../evidence/calls/key-question.ts";
-import { callQuestions, routeQuestions } from "../restored/repeat-question.ts";
-import { routeFootprints, routeObstacles } from "../restored/route-notes.ts";
-import { routeTallies } from "../restored/route-tallies.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../../dev/testing/group-sketch.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import type { RelatedGroup, RelatedMeasure, RelatedTrait, RelatedTrial } from "../../../model/run/related.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { invariants } from "../../invariants/list.ts";
 import { judge } from "../../judge.ts";
 

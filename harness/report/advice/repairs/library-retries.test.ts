@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { reportOf } from "../../make-report.ts";
 import { toldCauses } from "../../reporters/failures/told-causes.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { storiesOf } from "../../failures/make-story.ts";
 import { reportOf } from "../../make-report.ts";
 import { htmlReport } from "./report-page.tsx";

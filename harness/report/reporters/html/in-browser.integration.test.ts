@@ -7,9 +7,9 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
+import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
-import { historyOf } from "../../../recording/history-builder.ts";
 import { storiesOf } from "../../failures/make-story.ts";
 import { reportOf } from "../../make-report.ts";
 import { htmlReport } from "./report-page.tsx";

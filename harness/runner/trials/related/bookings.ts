@@ -12,8 +12,8 @@ import { differencesOf } from "../../../probes/tables/differences.ts";
 import { OperationNames } from "../../../probes/tables/operation-names.ts";
 import { changesByOperation } from "../../../probes/tables/row-owners.ts";
 import type { Stage } from "../../stage.ts";
+import type { Trial } from "../trial.ts";
 import { withoutLogs } from "./file-changes.ts";
-import type { Trial } from "./trial.ts";
 
 /** A handler may write its log just after the response. */
 const AFTER_RESPONSE_MS = 5;

@@ -4,8 +4,8 @@ import { isSecretName, redacted } from "../../../model/target/secrets.ts";
 import { numberOf, timeOf } from "../../../probes/tables/cell-values.ts";
 import { idsIn } from "../../../probes/tables/operation-names.ts";
 import type { Stage } from "../../stage.ts";
+import type { Trial } from "../trial.ts";
 import { valuesIn } from "./envelope.ts";
-import type { Trial } from "./trial.ts";
 
 const HOUR_MS = 3_600_000;
 /** A number in this range around now is a time, such as the end of a subscription. */

@@ -4,7 +4,7 @@ import { until } from "../../../environment/until.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { Stage } from "../../stage.ts";
-import type { Member } from "./group.ts";
+import type { Member } from "../group.ts";
 
 /** The first call waits at most this long for the other run, which may wait for a lock. */
 const MEETING_MS = 2_000;

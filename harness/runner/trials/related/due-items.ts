@@ -2,9 +2,9 @@
 import { isScheduledPair } from "../../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { trialOf } from "../../../plan/trials/trial-steps.ts";
+import type { Group } from "../group.ts";
+import type { Trial } from "../trial.ts";
 import type { Bookings } from "./bookings.ts";
-import type { Group } from "./group.ts";
-import type { Trial } from "./trial.ts";
 
 interface Runner {
   readonly group: Group;

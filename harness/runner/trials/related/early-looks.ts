@@ -6,11 +6,11 @@ import { addAbortListener } from "node:events";
 import { counted } from "../../../core/counted.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import type { TrialWatch } from "../../stage.ts";
+import type { TrialTools } from "../trial.ts";
 import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
 import type { Lateness } from "./late-work.ts";
 import { recordOf, recordSoFar } from "./record-group.ts";
-import type { TrialTools } from "./trial.ts";
 
 /** A group that ends sooner gets no look, unless `--bail` waits for a failure. */
 const FIRST_LOOK_MS = 10_000;

@@ -4,8 +4,8 @@ import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { faultOf, faultTrials, killsAtCalls } from "../../../plan/trials/handler-faults.ts";
 import { type Faulted, faultInWords, membersIn } from "../../../plan/trials/trial-steps.ts";
+import { pointsDuring } from "../handler-fault.ts";
 import { touchesOldItems } from "./due-items.ts";
-import { pointsDuring } from "./handler-fault.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 
 /** Resolves to what was left out, in sentences. `killsMax`: each kill costs the start of a replica. */

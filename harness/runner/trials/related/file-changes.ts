@@ -5,7 +5,7 @@ import { cellsOf } from "../../../probes/tables/cell-values.ts";
 import type { RowChange } from "../../../probes/tables/change-log.ts";
 import { type Lives, wasPassing } from "../../../probes/tables/row-lives.ts";
 import { describesRequest } from "../../../probes/tables/traits.ts";
-import type { Trial } from "./trial.ts";
+import type { Trial } from "../trial.ts";
 
 interface Booked {
   readonly change: RowChange;

@@ -15,9 +15,9 @@ import { signAsRead } from "../../calibration/signing-secret.ts";
 import { lowerCased, quoted } from "../../sending/attempt-headers.ts";
 import { namesFor } from "../../sending/operation-names.ts";
 import type { Stage } from "../../stage.ts";
+import type { Member, Message, RelatedObject } from "../group.ts";
+import { KnownResponses } from "../known-responses.ts";
 import { isTypeHeader, timeFieldsIn, typeFieldIn, UNKNOWN_TYPE } from "./envelope.ts";
-import type { Member, Message, RelatedObject } from "./group.ts";
-import { KnownResponses } from "./known-responses.ts";
 
 interface Described {
   readonly name: string;

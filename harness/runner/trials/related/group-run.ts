@@ -12,6 +12,7 @@ import { isKeyless } from "../../../model/target/related.ts";
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { randomTrial } from "../../../plan/trials/random-trials.ts";
 import type { Disturbable } from "../../../plan/trials/trial-steps.ts";
+import type { TrialTools } from "../trial.ts";
 import { Bookings } from "./bookings.ts";
 import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
@@ -21,7 +22,6 @@ import { playInterleavings } from "./interleaved-trials.ts";
 import { overdueIn, settle } from "./late-work.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 import { recordOf } from "./record-group.ts";
-import type { TrialTools } from "./trial.ts";
 
 /** Random trials are drawn in waves. Each look at the tables reads those of all earlier objects, so their number has a limit. */
 const RANDOM_TRIALS = { wave: 10, most: 300 };

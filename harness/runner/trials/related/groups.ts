@@ -4,8 +4,8 @@ import { type GroupFile, type GroupOutline, kindOfGroup, memberNamesOf } from ".
 import type { Setup } from "../../../model/target/setup.ts";
 import { requestOf } from "../../sending/caller-request.ts";
 import type { Stage } from "../../stage.ts";
+import type { Group, Read } from "../group.ts";
 import { membersOf } from "./file-members.ts";
-import type { Group, Read } from "./group.ts";
 import { pairsOf, unpairedWith } from "./scheduled-pairs.ts";
 
 interface Declared extends GroupOutline, Pick<GroupFile, "read" | "winners"> {

@@ -5,8 +5,8 @@ import { isCommand } from "../../../model/target/command.ts";
 import { schedulerPartsOf } from "../../interleavings/interleavings.ts";
 import { recordInterleaving } from "../../interleavings/record-interleaving.ts";
 import { runInterleaving, type SchedulerOptions } from "../../interleavings/scheduler.ts";
-import type { Member } from "./group.ts";
-import type { Trial, TrialTools } from "./trial.ts";
+import type { Member } from "../group.ts";
+import type { Trial, TrialTools } from "../trial.ts";
 
 /** Some database clients end a transaction by themselves, the earliest after 5 s. */
 const HELD_MS = 4_000;

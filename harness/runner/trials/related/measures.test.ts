@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { Trial } from "../trial.ts";
 import { Measures } from "./measures.ts";
-import type { Trial } from "./trial.ts";
 
 /** What the history keeps of a column with the name of a secret, which has one of these numbers in each trial. */
 function keptOf(numbers: readonly number[]): readonly unknown[] {

@@ -1,8 +1,8 @@
 /** The measures of a group, and their values for each of its objects. */
 import { measureName, type RelatedMeasure, type RelatedTrait, type RelatedTrial } from "../../../model/run/related.ts";
 import { USUAL_TRIALS_MIN } from "../../../model/run/tolerances.ts";
+import type { Trial } from "../trial.ts";
 import type { Cell } from "./cell-reader.ts";
-import type { Trial } from "./trial.ts";
 
 /** A double has 15 reliable digits. Rounding removes the noise of a sum. */
 const DIGITS = 12;

@@ -3,11 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
 import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import type { Group, Member } from "../group.ts";
+import { Trial, type TrialTools } from "../trial.ts";
 import type { Bookings } from "./bookings.ts";
 import { takeDueItems } from "./due-items.ts";
-import type { Group, Member } from "./group.ts";
 import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
-import { Trial, type TrialTools } from "./trial.ts";
 
 /** For how long work must have stopped before the next step. 0: it follows at once. */
 export interface Pace {

@@ -4,12 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeLimit } from "../../../burst/time-limit.ts";
 import type { ObjectStep } from "../../../model/run/trial-plan.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
+import type { Group, Member } from "../group.ts";
+import { underFault } from "../handler-fault.ts";
+import type { Trial, TrialTools } from "../trial.ts";
 import { meetingAtCall } from "./command-runs.ts";
-import type { Group, Member } from "./group.ts";
-import { underFault } from "./handler-fault.ts";
 import { holdingCommit } from "./held-commit.ts";
 import { interleaveAgain } from "./interleave.ts";
-import type { Trial, TrialTools } from "./trial.ts";
 
 /** The pauses before a refused message comes again. */
 export const REDELIVERY_MS = [0, 50, 250];

@@ -7,11 +7,11 @@ import { readPlaceOf } from "../../../model/run/related.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { ROW_SOURCES } from "../../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../../stage.ts";
+import type { Read } from "../group.ts";
+import type { Trial } from "../trial.ts";
 import type { Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
-import type { Read } from "./group.ts";
 import type { Measures } from "./measures.ts";
-import type { Trial } from "./trial.ts";
 import { undoneCalls } from "./undone-calls.ts";
 
 type Readers = ReadonlyMap<Trial, CellReader>;

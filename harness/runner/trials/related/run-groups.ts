@@ -7,15 +7,15 @@ import { isKeyless } from "../../../model/target/related.ts";
 import { groupPlan } from "../../../plan/trials/group-trials.ts";
 import { membersIn, trialOf } from "../../../plan/trials/trial-steps.ts";
 import { learnSecret } from "../../calibration/signing-secret.ts";
+import type { Group, Member } from "../group.ts";
+import type { Trial, TrialTools } from "../trial.ts";
 import type { Bookings } from "./bookings.ts";
 import { checkCommand } from "./command-runs.ts";
 import type { Course } from "./course.ts";
 import { takesOtherObjects } from "./due-items.ts";
-import type { Group, Member } from "./group.ts";
 import { type RelatedStep, runGroup } from "./group-run.ts";
 import { groupsOf } from "./groups.ts";
 import { AT_ONCE, ObjectRunner } from "./object-runner.ts";
-import type { Trial, TrialTools } from "./trial.ts";
 
 export async function runGroups(step: RelatedStep, tools: TrialTools): Promise<void> {
   const { stage, scenario } = tools;

@@ -6,11 +6,11 @@ import { cellsOf } from "../../../probes/tables/cell-values.ts";
 import { type Commit, isAddedColumn, type RowChange, type Values } from "../../../probes/tables/change-log.ts";
 import { differencesOf } from "../../../probes/tables/differences.ts";
 import { livesIn } from "../../../probes/tables/row-lives.ts";
+import type { Trial } from "../trial.ts";
 import type { BookedChange, Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
 import { withoutTemporaryFiles } from "./file-changes.ts";
 import type { Measures } from "./measures.ts";
-import type { Trial } from "./trial.ts";
 
 /**
  * Returns the columns that objects share and overwrite, which show no object's state. `countsTaken`: an old row that a

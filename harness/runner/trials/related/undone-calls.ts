@@ -3,8 +3,8 @@ import { grouped } from "../../../core/grouped.ts";
 import { namesInText } from "../../../environment/dependencies/names.ts";
 import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import { siteOf } from "../../../model/run/outbound.ts";
+import type { Trial } from "../trial.ts";
 import type { BookedCall } from "./bookings.ts";
-import type { Trial } from "./trial.ts";
 
 /** Each call that takes another one of its trial back, and that other one. No member makes such a call when it is alone. */
 export function undoneCalls(booked: readonly BookedCall[]): ReadonlySet<SeenCall> {

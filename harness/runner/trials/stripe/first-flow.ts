@@ -7,9 +7,9 @@ import type { Outcome } from "../../../model/target/operation.ts";
 import { RETURN } from "../../../plan/trials/stripe-facts.ts";
 import { trialOf } from "../../../plan/trials/trial-steps.ts";
 import { EVENTS_MAX } from "../../sending/setup-events.ts";
-import type { Member } from "../related/group.ts";
+import type { Member } from "../group.ts";
 import { mayHaveWorkers } from "../related/late-work.ts";
-import { Trial, type TrialTools } from "../related/trial.ts";
+import { Trial, type TrialTools } from "../trial.ts";
 import type { Flow } from "./flow.ts";
 import { SETUP } from "./mailbox.ts";
 

@@ -7,7 +7,7 @@ import { cleanTrial, type FlowShape, type Story, storyTrial } from "../../../pla
 import { inTurn, membersIn, trialOf } from "../../../plan/trials/trial-steps.ts";
 import type { ObjectRunner } from "../related/object-runner.ts";
 import { untilEndedOrBlocked } from "../related/object-steps.ts";
-import type { Trial } from "../related/trial.ts";
+import type { Trial } from "../trial.ts";
 import type { FirstFlow } from "./first-flow.ts";
 import { type Flow, STRANGER } from "./flow.ts";
 import { STORIES } from "./mailbox.ts";

@@ -5,9 +5,9 @@ import { newId } from "../../../environment/dependencies/preset.ts";
 import type { Values } from "../../../model/target/payload-format.ts";
 import { RETURN } from "../../../plan/trials/stripe-facts.ts";
 import type { Stage } from "../../stage.ts";
+import type { Group, Member, Message, RelatedObject } from "../group.ts";
 import { UNKNOWN_TYPE } from "../related/envelope.ts";
 import { membersOf } from "../related/file-members.ts";
-import type { Group, Member, Message, RelatedObject } from "../related/group.ts";
 import { ENDPOINTS } from "./endpoints.ts";
 import { Mailbox, SETUP, storyOf } from "./mailbox.ts";
 

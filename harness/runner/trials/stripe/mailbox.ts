@@ -2,7 +2,7 @@
 import type { OpenPayment, Paid, Sequel, StripeEvent } from "../../../environment/dependencies/news-feed.ts";
 import { RETURN } from "../../../plan/trials/stripe-facts.ts";
 import { paidAfter, returnRequest, type Visit } from "../../sending/customer.ts";
-import type { Message } from "../related/group.ts";
+import type { Message } from "../group.ts";
 
 /** The stories beside the main one, in which the customer pays. */
 export const STORIES = {

@@ -9,7 +9,7 @@ import type { Bookings } from "../related/bookings.ts";
 import type { Course } from "../related/course.ts";
 import { type RelatedStep, runGroup } from "../related/group-run.ts";
 import { AT_ONCE, ObjectRunner } from "../related/object-runner.ts";
-import type { TrialTools } from "../related/trial.ts";
+import type { TrialTools } from "../trial.ts";
 import { checkAccepted, type FirstFlow, firstFlow, remarksOn } from "./first-flow.ts";
 import { Flow } from "./flow.ts";
 import { paceOf } from "./flow-pace.ts";

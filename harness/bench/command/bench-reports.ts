@@ -1,0 +1,33 @@
+/** The reports of a bench: one is printed, and all are written beside the histories. */
+
+import { writeReportFiles } from "../../api/reports/save-reports.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
+import { withNotice } from "../../cli/output/notice.ts";
+import { hasColor } from "../../terminal/color.ts";
+import { benchMarkdown } from "../report/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "../report/bench-plots.ts";
+import { type BenchReport, benchSchema } from "../report/bench-report.ts";
+import { benchTerminal } from "../report/bench-terminal.ts";
+import { benchPage } from "../report/html/bench-page.tsx";
+import { storagePlot } from "../report/storage-plot.ts";
+
+export function printBench(report: BenchReport, asJson: boolean, directory: string): void {
+  if (asJson) return void process.stdout.write(jsonOf(report));
+  const text = benchTerminal(report, hasColor(), { waitedMs: performance.now() });
+  process.stdout.write(withNotice(text, `reports in ${shownPath(directory)}`));
+}
+
+export async function writeBench(report: BenchReport, directory: string): Promise<void> {
+  await writeReportFiles(directory, {
+    "bench.json": jsonOf(report),
+    "bench.html": benchPage(report),
+    "bench.md": benchMarkdown(report),
+    "percentiles.svg": percentilesPlot(report),
+    "differences.svg": differencesPlot(report),
+    "storage.svg": storagePlot(report),
+  });
+}
+
+function jsonOf(report: BenchReport): string {
+  return `${JSON.stringify(benchSchema.parse(report), null, 2)}\n`;
+}

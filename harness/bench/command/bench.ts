@@ -1,0 +1,115 @@
+/** `idemproof bench [target.yaml …]`: measures under load what the key layer costs. */
+
+import { randomInt } from "node:crypto";
+import { join, relative, resolve } from "node:path";
+import { Command } from "commander";
+import { startedForLoad } from "../../api/load/load-target.ts";
+import { ownCommand } from "../../api/own-command.ts";
+import { version } from "../../api/package.ts";
+import { saveThenShow } from "../../api/reports/save-then-show.ts";
+import { backendsOf } from "../../api/run/backends.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
+import { checkHasKeys } from "../../api/target/part-scenarios.ts";
+import { partsAt } from "../../api/target/target-parts.ts";
+import { writeJobSummary } from "../../cli/output/job-summary.ts";
+import { exitCodeOf } from "../../core/exit.ts";
+import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { DescribedTarget, Target } from "../../model/target/target.ts";
+import { benchWithoutPass } from "../../report/without-pass.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
+import { bench } from "../bench.ts";
+import type { BenchOptions } from "../bench-options.ts";
+import { benchMarkdown } from "../report/bench-markdown.ts";
+import { thresholdOf } from "../threshold.ts";
+import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
+import { printBench, writeBench } from "./bench-reports.ts";
+
+export function benchCommand(): Command {
+  const command = new Command("bench").argument(
+    "[targets...]",
+    "target files or names to measure side by side (default: reference)",
+  );
+  return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
+    process.exitCode = await benchOnce(paths, options);
+  });
+}
+
+async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
+  const thresholds = (options.threshold ?? []).map(thresholdOf);
+  const targets = await targetsAt(paths, options);
+  for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
+  if (options.expired !== undefined) checkFill(targets);
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const seed = options.seed ?? randomInt(SEED_MAX);
+  const settings: BenchOptions = {
+    load: { rate: options.rate, durationMs: options.duration * 1000, pace: options.pace, seed },
+    volume: volumeIn(options),
+    expired: options.expired ?? null,
+    choices: { operation: options.operation, again: options.aa === true },
+    thresholds,
+    lateMicrosMax: options.lateness * 1000,
+    backends: backendsOf(options),
+    timeoutMs: options.timeout,
+    directory,
+    version,
+    command: [ownCommand("bench"), ...argumentsAgain(paths, options, seed).map(shellWord)].join(" "),
+    checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
+    signal,
+    progress,
+  };
+  const measuring = targets.some(({ file }) => file.journeys)
+    ? (await import("../route-bench.ts")).benchRoute(targets, options.route, settings)
+    : bench(targets, invariants, settings);
+  const measured = await measuring.finally(progress.end);
+  const report = await saveThenShow(measured, {
+    signal,
+    withoutPass: benchWithoutPass,
+    save: (found) => writeBench(found, directory),
+    show: (found) => printBench(found, options.json === true, directory),
+  });
+  await writeJobSummary(benchMarkdown(report));
+  return exitCodeOf(report.result);
+}
+
+/** All are measured in one way: by their journeys with `--route` or if one has nothing else, or else by their operations. */
+async function targetsAt(
+  paths: readonly string[],
+  { route, operation }: BenchArguments,
+): Promise<readonly DescribedTarget[]> {
+  const files = [];
+  for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path));
+  const isOfRoutes = route !== undefined || files.some(([{ target }]) => target.file.journeys);
+  if (isOfRoutes && operation !== undefined)
+    throw new Failure(
+      "usage",
+      "--operation: found a target file with only journeys, expected --route, such as --route 'POST /orders'",
+    );
+  return files.map((parts) => {
+    const { target } = (isOfRoutes && parts.find((one) => one.target.file.journeys)) || parts[0];
+    if (target.file.journeys) return startedForLoad(target);
+    if (isOfRoutes)
+      throw new Failure(
+        "usage",
+        `${target.file.name}: found no \`journeys\`, expected them in each file to measure a route. For an operation, use --operation`,
+      );
+    checkHasKeys(target, "bench");
+    return target;
+  });
+}
+
+function checkFill(targets: readonly Target[]): void {
+  if (targets.some(({ file: { records } }) => records && "fill" in records)) return;
+  const where = targets.length === 1 ? "the target file" : "one of the target files";
+  throw new Failure(
+    "usage",
+    `--expired: found no statement that adds expired records, expected one in ${where} (records.fill)`,
+  );
+}

@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import { benchesOnRecord } from "../../../dev/testing/reports-on-record.ts";
+import type { BenchReport, ClassReport } from "../bench-report.ts";
+import { benchTerminal } from "../bench-terminal.ts";
+import { benchHeadline } from "./bench-headline.ts";
+import { benchPage } from "./bench-page.tsx";
+
+const { pass, fail, inconclusive } = benchesOnRecord;
+
+function withFirstUse(change: (one: ClassReport) => Partial<ClassReport>): BenchReport {
+  const targets = pass.targets.map((target) => ({
+    ...target,
+    classes: target.classes.map((one) => (one.class === "first-use" ? { ...one, ...change(one) } : one)),
+  }));
+  return { ...pass, targets };
+}
+
+const shedding = withFirstUse(({ samples }) => ({
+  shed: samples,
+  timedOut: 1,
+  unanswered: 1,
+  strayed: samples - 1,
+  strayedAs: [{ status: 503, count: samples - 1 }],
+}));
+const noisy = withFirstUse(({ figures }) => ({
+  figures: figures.map((figure) => ({ ...figure, difference: { value: 900, low: -100, high: 2_000 } })),
+}));
+const late = {
+  ...inconclusive,
+  generator: { ...pass.generator, lateMicros: { p50: 1, p99: 39e6, max: 40e6 }, lateMicrosMax: 5_000 },
+};
+
+test.each([
+  [/^A key makes a first request 1.7 ms slower$/, pass],
+  [/^A key makes no measurable difference/, noisy],
+  [/^2 operations took effect more than once in check-then-act$/, fail],
+  [/^Inconclusive: this run did not measure/, { ...pass, result: "inconclusive" as const, reasons: ["A/A differs"] }],
+  [/^Inconclusive: the load generator fell behind/, late],
+  [/^[\d.]+ % of the requests were shed/, shedding],
+])("the first line is %s", (line, report) => {
+  expect(benchHeadline(report)).toMatch(line);
+});
+
+test.each(Object.entries(benchesOnRecord))("a bench of the first release (%s) has a whole page", (_, report) => {
+  expect(benchPage(report)).not.toMatch(/NaN|Infinity|undefined\b(?!\) return)/);
+});
+
+test("shed load is reported as a figure, and not also as unexpected responses", () => {
+  for (const text of [benchPage(shedding), benchTerminal(shedding, false)]) {
+    expect(text).toMatch(/first-use: 100 % shed \(\d+ got 503, 1 timed out\)[<\n]/);
+    expect(text).toContain("its latencies include refusals or timeouts");
+  }
+});
+
+test("without effects, the page does not claim that nothing took effect twice", () => {
+  const targets = pass.targets.map((target) => ({ ...target, booksNote: "no effects" }));
+  expect(benchPage(pass)).toContain("No operation took effect twice");
+  expect(benchPage({ ...pass, targets })).not.toContain("No operation took effect twice");
+});

@@ -1,0 +1,64 @@
+/**
+ * The one rule for a trial on a checkpoint: its state and its responses are those of one clean sequence. Four steps
+ * apply it: differences.ts, violation.ts, roles/roles.ts, and policy.ts.
+ */
+import { byRanks } from "../../core/by-ranks.ts";
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { TrialReview } from "../../model/run/restored.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { type Level, type Weight, weightOf } from "./policy.ts";
+import { type Comparison, candidatesFor } from "./violation.ts";
+import { type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
+
+export interface WeighedDifference extends Weight {
+  readonly difference: StateDifference;
+}
+
+export interface Assessment {
+  /** The nearest clean trial. */
+  readonly clean: RestoredTrial;
+  /** The state that has these differences. It is the last one, unless the final repeat has repaired something. */
+  readonly changes: RestoredTrial["end"]["changes"];
+  readonly differences: readonly WeighedDifference[];
+  readonly response: WrongResponse | null;
+}
+
+const LEVELS = ["failure", "question", "note"] as const;
+
+/** Undefined: none of its clean sequences was played. */
+export function assess(group: RestoredGroup, trial: RestoredTrial): Assessment | undefined {
+  const { beforeRepeat } = trial.end;
+  const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
+  if (last === undefined || beforeRepeat === undefined) return last;
+  // A client that has its success sends no repeat, so ours must not hide what it repairs.
+  const earlier = { ...trial, end: { ...trial.end, changes: beforeRepeat } };
+  const [first = last] = candidatesFor(group, earlier).map(weighed).sort(byDistance);
+  return byDistance(first, last) > 0 ? first : last;
+}
+
+export function weighed(comparison: Comparison): Assessment {
+  const { clean, trial } = comparison;
+  const differences = comparison.differences.map((difference) => ({ difference, ...weightOf(difference, comparison) }));
+  const isRight = differences.every(({ level }) => level !== "failure");
+  return { clean, changes: trial.end.changes, differences, response: wrongResponseIn(comparison, isRight) };
+}
+
+export function levelOf({ differences, response }: Assessment): TrialReview["level"] {
+  return LEVELS.find((level) => [...differences, response].some((one) => one?.level === level)) ?? "right";
+}
+
+export function isWrong(assessment: Assessment): boolean {
+  return ["question", "failure"].includes(levelOf(assessment));
+}
+
+/** The worst level decides first. Among equals, the shorter sequence explains better. */
+function byDistance(one: Assessment, other: Assessment): number {
+  const ranksOf = (found: Assessment) => [...LEVELS.map((level) => countAt(found, level)), found.clean.sent.length];
+  return byRanks(ranksOf(one), ranksOf(other));
+}
+
+/** A row counts once, however many of its cells differ. */
+function countAt({ differences, response }: Assessment, level: Level): number {
+  const rows = new Set(differences.flatMap((one) => (one.level === level ? one.difference.change : [])));
+  return rows.size + Number(response?.level === level);
+}

@@ -1,0 +1,224 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { PROJECT } from "../../dev/testing/command.ts";
+import { NAMINGS, renamer } from "../../dev/testing/other-names.ts";
+import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RestoredRoute } from "../../model/run/restored.ts";
+import type { RoleEvidence } from "../../model/run/role-evidence.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { assess, levelOf } from "./assessment.ts";
+import { routeQuestions } from "./repeat-question.ts";
+import { isProved } from "./route-defects.ts";
+import { reviewTrial } from "./route-judge.ts";
+import { rolesIn } from "./route-roles.ts";
+
+type Changes = readonly StateChange[];
+
+const NOTHING: RoleEvidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
+const seen = (evidence: Partial<RoleEvidence> = {}) => ({ evidence: { ...NOTHING, ...evidence } });
+const listing = (...logs: string[]) => ({ snapshot: { name: "smoke.routes.yaml", logs } });
+const OLDER = { snapshot: { name: "smoke.routes.yaml" } };
+const REPEATED = { repeat: { member: "A", status: 201, reading: "success" } };
+const order = () => row("orders", { total: "30" });
+const state = () => set("state", "open", "done", "bookings");
+
+function route(once: Changes, facts: Partial<RestoredRoute>, twice = once, trials: RestoredTrial[] = []) {
+  return group({ A201: once, "A201 A201": twice }, { ...seen(), ...facts }, trials);
+}
+
+/** Such as `note log`. */
+function ruling(judged: RestoredGroup, trial: RestoredTrial): string {
+  const found = assess(judged, trial);
+  const level = found && levelOf(found);
+  return [level, ...new Set(found?.differences.flatMap((one) => (one.level === level ? one.rule : [])))].join(" ");
+}
+
+describe("no name of a table or column lets a defect pass", () => {
+  type Defect = (table: string, column: string) => [once: Changes, trial: RestoredTrial, twice?: Changes];
+  const race = (changes: Changes) => played("A201 A201", changes, {}, REPEATED);
+  const ofPromise: Record<string, Defect> = {
+    "a second plain row": (table) => [[state(), row(table)], race([state(), row(table), row(table)])],
+    "a row of each repeat": (table) => {
+      const twice = [state(), row(table), row(table)];
+      return [[state(), row(table)], race(twice), twice];
+    },
+    "a lost plain row": (table) => [[state(), row(table)], played("A201", [state()], FAULT, REPEATED)],
+    "another text": (table, column) => [
+      [state(), set(column, "a", "b", table)],
+      race([state(), set(column, "a", "c", table)]),
+    ],
+  };
+  const ofQuantity: Record<string, Defect> = {
+    "a second priced row": (table, column) => {
+      const priced = () => row(table, { [column]: "40" });
+      return [[state(), priced()], played("A201 A409", [state(), priced(), priced()])];
+    },
+    "a lost priced row": (table, column) => [
+      [state(), row(table, { [column]: "40" })],
+      played("A201", [state()], FAULT),
+    ],
+    "a lost amount in a document": (table, column) => [
+      [state(), row(table, { [`data/${column}`]: "40" })],
+      played("A201", [state()], FAULT),
+    ],
+    "a period that is extended twice": (table, column) => {
+      const until = (days: number): StateChange => ({
+        ...set(column, "<today>", `<in ${days} days>`, table),
+        times: { [column]: { at: days * 86_400, ahead: days * 86_400, slack: 1 } },
+      });
+      return [[state(), until(30)], played("A500 A201", [state(), until(60)], FAULT)];
+    },
+    "a count that moves twice": (table, column) => [
+      [state(), set(column, "0", "1", table)],
+      played("A500 A201", [state(), set(column, "0", "2", table)], FAULT),
+    ],
+  };
+  const cases = [
+    ...Object.entries(ofPromise).map(([name, defect]) => [`${name} under a key`, defect, KEYED] as const),
+    ...Object.entries(ofQuantity).flatMap(([name, defect]) => [
+      [`${name} under a key`, defect, KEYED] as const,
+      [`${name} without a key`, defect, REFUSES] as const,
+    ]),
+  ];
+
+  test.each(cases)("%s", (_, defect, facts) => {
+    const words = Array.from({ length: 12 }, (_, at) => `name${at}`);
+    for (const names of NAMINGS.map((naming) => renamer(naming)))
+      for (const [table, column] of words.map((word) => [names.table(word), names.column(word)] as const))
+        for (const snapshot of [{}, OLDER, listing(table, `${table}.${column}`)]) {
+          const [once, trial, twice] = defect(table, column);
+          const found = ruling(route(once, { ...facts, ...snapshot }, twice), trial);
+          expect(found, `${table}.${column} with ${JSON.stringify(snapshot)}`).toMatch(/^(failure|question)/);
+        }
+  });
+});
+
+test("only the roles read names", () => {
+  const folder = join(PROJECT, "harness", "journeys", "judge");
+  const readers = readdirSync(folder).filter(
+    (name) => /(?<!\.test)\.ts$/.test(name) && /names\.ts"/.test(readFileSync(join(folder, name), "utf8")),
+  );
+  expect(readers).toEqual([]);
+});
+
+test("a quantity fails in a table or column that is named like a record", () => {
+  const priced = () => row("therapy_sessions", { price: "40" });
+  expect(ruling(route([state(), priced()], KEYED), played("A201 A201", [state(), priced(), priced()]))).toBe(
+    "failure quantity",
+  );
+  const left = (now: string) => [order(), set("generations_left", "100", now)];
+  expect(ruling(route(left("96"), KEYED), played("A201 A201", left("92")))).toBe("failure quantity");
+});
+
+describe("a swallowed insert", () => {
+  const lost = (table: string, facts: Partial<RestoredRoute>, cells = {}) =>
+    ruling(route([state(), row(table, cells)], { ...REFUSES, ...facts }), played("A201", [state()], FAULT));
+
+  test("is a note only in a log that the snapshot lists, or that init would list", () => {
+    expect(lost("audit_log", listing("audit_log"))).toBe("note log");
+    expect(lost("audit_log", {})).toBe("note log");
+    expect(lost("audit_log", listing())).toBe("question may-be-record");
+    expect(lost("shipments", listing("audit_log"))).toBe("question may-be-record");
+    expect(lost("shipments", {})).toBe("question may-be-record");
+    expect(lost("shipments", listing("shipments"))).toBe("note log");
+  });
+
+  test("stays a note with a snapshot of an earlier release", () => {
+    expect(lost("shipments", OLDER)).toBe("note older-snapshot");
+  });
+
+  test("has a quantity unless the schema or the value shows an id", () => {
+    const withNumber = (column: string, value: string, evidence = {}) =>
+      lost("audit_log", seen({ numbers: { [`audit_log.${column}`]: evidence } }), { [column]: value }).split(" ")[0];
+    expect(withNumber("actor", "41", { type: "id" })).toBe("note");
+    expect(withNumber("user_id", "41", { isKnownId: true })).toBe("note");
+    expect(withNumber("user_id", "41")).toBe("question");
+    expect(withNumber("user_id", "1", { fields: ["/seats"] })).toBe("question");
+    expect(withNumber("action_flag", "2", { fields: ["/category"] })).toBe("note");
+    expect(withNumber("level", "2", { type: "decimal" })).toBe("question");
+  });
+});
+
+describe("a record of keys", () => {
+  const key = () => row("tickets", { key: "<new id>" });
+  const keyed = (evidence = { holdsKey: ["tickets"], keyRecords: ["tickets"] }) =>
+    route([key(), order()], { ...KEYED, ...seen(evidence) });
+
+  test("may be missing only after a safe repeat", () => {
+    expect(reviewTrial(keyed(), played("A201 A409", [order()]))).toMatchObject({
+      level: "question",
+      needsRepeat: true,
+    });
+    expect(ruling(keyed(), played("A201 A409", [order()], {}, REPEATED))).toBe("note key-record");
+    const harmed = played("A201 A409", [key(), order(), order()], {}, { ...REPEATED, beforeRepeat: [order()] });
+    expect(ruling(keyed(), harmed)).toBe("failure effect");
+  });
+
+  test("is no table that only holds the key, so a repeat that repairs such a row hides nothing", () => {
+    const healed = played("A201", [key(), order()], FAULT, { ...REPEATED, beforeRepeat: [order()] });
+    expect(ruling(keyed({ holdsKey: ["tickets"], keyRecords: [] }), healed)).toBe("failure effect");
+  });
+
+  test("is never the only write of its request", () => {
+    const alone = route([key()], { ...KEYED, ...seen({ holdsKey: ["tickets"], keyRecords: ["tickets"] }) });
+    expect(ruling(alone, played("A201", [], FAULT, REPEATED))).toBe("failure effect");
+  });
+});
+
+test("a job may count its tries in its own row, and in no other one", () => {
+  const job = (tries: string) => [order(), row("t1", { c1: tries })];
+  const retried = played("A201", job("2"), FAULT);
+  expect(ruling(route(job("1"), { ...KEYED, ...seen({ polled: ["t1"] }) }), retried)).toBe("note retry-mark");
+  expect(ruling(route(job("1"), KEYED), retried)).toBe("failure effect");
+});
+
+test("the row of a key may count its duplicates, but not the seat that its request has asked for", () => {
+  const rows = (count: string) => [order(), row("t1", { c1: count })];
+  const twice = (numbers = {}) =>
+    ruling(route(rows("1"), { ...KEYED, ...seen({ holdsKey: ["t1"], numbers }) }), played("A201 A201", rows("2")));
+  expect([twice(), twice({ "t1.c1": { fields: ["/seats"] } })]).toEqual(["note retry-mark", "failure effect"]);
+});
+
+test("a key that expires is a cache only if the experiment says so", () => {
+  const quota = (): StateChange => ({ ...row("redis:cache:*", { value: "70" }), expires: true });
+  const lost = (caches: string[]) =>
+    ruling(route([order(), quota()], { ...KEYED, ...seen({ caches }) }), played("A201", [order()], FAULT));
+  expect([lost(["redis:cache:*"]), lost([])]).toEqual(["note cache", "question may-be-record"]);
+});
+
+test("what another route makes vary is masked only beside that route", () => {
+  const credit = (now: string) => [set("balance", "0", now)];
+  const facts = {
+    ...KEYED,
+    requests: { B: { route: "B" } },
+    varyingWith: { B: { "wallets.balance": "value" } },
+  } as const;
+  const judged = group({ A201: credit("50"), "A201 B201": credit("49.5") }, { ...seen(), ...facts });
+  expect(ruling(judged, played("A201 A201", credit("100")))).toBe("failure effect");
+  expect(ruling(judged, played("A201 B201", credit("49.1")))).toBe("right");
+});
+
+describe("a repeat that runs again", () => {
+  const asks = (again: StateChange, facts: Partial<RestoredRoute> = {}) =>
+    routeQuestions(route([again], facts, [again, { ...again }])).map(({ message }) => message);
+
+  test("is a question if it inserts an amount, under any name", () => {
+    expect(asks(row("refunds", { sum: "30" }))).toEqual([expect.stringContaining("in refunds, with the sum 30")]);
+    expect(asks(row("audit_log", { attempts: "30" }))).toHaveLength(1);
+    expect(asks(row("notes", { user_id: "1" }))).toEqual([]);
+  });
+
+  test("is a question if a form adds a second row, except to a log", () => {
+    expect(asks(row("comments"), { hasFormToken: true })).toEqual([expect.stringContaining("a double click")]);
+    expect(asks(row("django_session"), { hasFormToken: true })).toEqual([]);
+  });
+});
+
+test("a route is proved only if a planted defect would fail it, and its records are named", () => {
+  const tried = (once: Changes) => route(once, {}, once, [played("A201 A201", once)]);
+  const [session, both] = [tried([row("sessions")]), tried([row("sessions"), order()])];
+  expect([isProved(session), isProved(both)]).toEqual([false, true]);
+  expect(rolesIn(both)).toEqual([{ name: "sessions", kind: "log", source: "name" }]);
+});

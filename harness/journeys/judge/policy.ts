@@ -1,0 +1,265 @@
+/**
+ * Step 4 of the judge: how much a difference matters. The first rule that applies decides. `npm run docs` prints these
+ * tables in the manual. A rule that gives a note reads no name, except through the role of a log.
+ */
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { isListedIn } from "./differences.ts";
+import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
+import { doubtAboutCall } from "./roles/calls.ts";
+import { likenessOf } from "./roles/likeness.ts";
+import { hasClearQuantity, mayHaveQuantity } from "./roles/quantities.ts";
+import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
+import {
+  isFailedTry,
+  isLeftLock,
+  isMarkOfRetry,
+  isOfOtherOrder,
+  isReversed,
+  isWrongQuantity,
+  mayBeLostOrRepeated,
+} from "./signs.ts";
+import type { Comparison } from "./violation.ts";
+
+export type Level = "note" | "question" | "failure";
+
+export interface Rule<Case> {
+  readonly id: string;
+  readonly level: Level;
+  /** For the manual. */
+  readonly when: string;
+  /** For a note or a question in a report. */
+  readonly because?: string;
+  applies(found: Case): boolean;
+}
+
+export interface Weight {
+  readonly level: Level;
+  readonly rule: string;
+  /** Why it is no failure. */
+  readonly because?: string | undefined;
+}
+
+/** One difference, with all that the steps before have found. */
+export interface Case extends Comparison {
+  readonly difference: StateDifference;
+  /** A request of the trial promises "once". */
+  readonly isOnce: boolean;
+  readonly role: Role | undefined;
+  readonly likeness: string | undefined;
+}
+
+export const POLICY: readonly Rule<Case>[] = [
+  {
+    id: "other-order",
+    level: "note",
+    when: "An event comes late, undoes nothing, and is not dropped",
+    because: "another order of the requests may rightly do that",
+    applies: isOfOtherOrder,
+  },
+  {
+    id: "sometimes",
+    level: "note",
+    when: "A write is missing, and `tables.sometimes` names it",
+    because: "`tables.sometimes` allows that",
+    applies: ({ group, difference }) =>
+      difference.side === "missing" && isListedIn(group.rules.sometimes ?? [], difference),
+  },
+  {
+    id: "counted",
+    level: "failure",
+    when: "`tables.count` names it",
+    applies: ({ group, difference }) => isCounted(group, difference),
+  },
+  {
+    id: "retry-mark",
+    level: "note",
+    when: "The new row of a key or a job counts its tries, from 0 or 1, or has the text or the time of an error",
+    because: "the row notes its own tries",
+    applies: isMarkOfRetry,
+  },
+  {
+    id: "key-record",
+    level: "note",
+    when: "A record of keys differs, and one more repeat of the request is safe",
+    because: "it is a record of keys, and a repeat is still safe",
+    applies: (found) => isOfKeyRecord(found) && wasRepeated(found),
+  },
+  {
+    id: "cache",
+    level: "note",
+    when: "It is a cache",
+    because: "it is a cache",
+    applies: ({ role }) => role?.kind === "cache",
+  },
+  {
+    id: "lock",
+    level: "note",
+    when: "A fault leaves a row that expires, where a clean play leaves none",
+    because: "it is a lock that expires",
+    applies: isLeftLock,
+  },
+  {
+    id: "request-log",
+    level: "note",
+    when: "It is a request log",
+    because: "even a refused request writes it",
+    applies: ({ role }) => role?.kind === "request-log",
+  },
+  {
+    id: "log",
+    level: "note",
+    when: 'It is a log, has no quantity, and no request of the trial promises "once"',
+    because: "it counts as a log",
+    applies: ({ role }) => role?.kind === "log",
+  },
+  {
+    id: "failed-try",
+    level: "note",
+    when: "A try has left a further row with a value such as `failed`, which no clean row has",
+    because: "the row records a try that failed",
+    applies: isFailedTry,
+  },
+  {
+    id: "reversed",
+    level: "note",
+    when: "A request had no success, the further rows add up to zero, and all else is right",
+    because: "the try that failed was booked and reversed",
+    applies: (found) => (!isCall(found) || runsAgain(found)) && isReversed(found, isRecord(found)),
+  },
+  {
+    id: "reversed-call",
+    level: "question",
+    when: "The same for a call, on a route that promises nothing and whose repeat is safe",
+    because: "its booking was reversed, but the call was made",
+    applies: (found) => isCall(found) && !promisesOnce(found.group) && isReversed(found, isRecord(found)),
+  },
+  {
+    id: "call-without-key",
+    level: "note",
+    when: "A fault repeats a call to SMTP or to a dependency with `ignoresKeys`, or loses one with `atMostOnce`",
+    because: "the dependency takes no key",
+    applies: (found) => mayBeLostOrRepeated(found) === (found.difference.side === "extra" ? "repeat" : "lose"),
+  },
+  {
+    id: "lost-call",
+    level: "question",
+    when: "A fault loses a call that it may only repeat",
+    because: "it may be sent on a best-effort basis",
+    applies: (found) => found.difference.side === "missing" && mayBeLostOrRepeated(found) !== undefined,
+  },
+  {
+    id: "healed",
+    level: "note",
+    when: "A later webhook or scheduled run of the journey repairs it",
+    because: "a later request repairs it",
+    applies: ({ trial }) => trial.end.healedBy !== undefined,
+  },
+  {
+    id: "unclear-call",
+    level: "question",
+    when: "An extra call may be a verification or a notice of an error",
+    applies: (found) => isCall(found) && found.likeness !== undefined,
+  },
+  {
+    id: "installer",
+    level: "question",
+    when: "The route is named as an installer, makes an account, and refuses its repeat",
+    because: "it runs only once, on an empty database",
+    applies: isInstaller,
+  },
+  {
+    id: "copied-session",
+    level: "question",
+    when: "In a history of an earlier release, two sign-ups both succeed, and one after another the second gets 401, 403, or 419",
+    because: "only the copied session causes the refusal",
+    applies: hasCopiedSession,
+  },
+  {
+    id: "key-unproved",
+    level: "question",
+    when: "A record of keys differs, and no repeat could be tried",
+    because: "it is a record of keys, and no repeat was tried",
+    applies: isOfKeyRecord,
+  },
+  {
+    id: "older-snapshot",
+    level: "note",
+    when: 'It looks like a record, has no quantity, no request promises "once", and the snapshot has no `logs` line',
+    applies: (found) =>
+      found.likeness !== undefined &&
+      isOlder(found) &&
+      !found.isOnce &&
+      !mayHaveQuantity(found.group, found.difference),
+  },
+  {
+    id: "quantity",
+    level: "failure",
+    when: "It looks like a record, but a number that moves by more than one is wrong, or a row with a quantity is there twice although a repeat adds none",
+    applies: (found) => found.likeness !== undefined && isWrongQuantity(found),
+  },
+  {
+    id: "may-be-record",
+    level: "question",
+    when: "It looks like a record",
+    applies: ({ likeness }) => likeness !== undefined,
+  },
+  { id: "effect", level: "failure", when: "Any other difference", applies: () => true },
+];
+
+/** These were notes when older histories were recorded, so their trials got no second play. */
+export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record"];
+
+/** Their question is about the route, and not about a table. */
+export const OF_WHOLE_ROUTE = ["installer", "copied-session"];
+
+export function weightOf(difference: StateDifference, comparison: Comparison): Weight {
+  const found = caseOf(difference, comparison);
+  const { level, rule, because = found.likeness } = decided(POLICY, found);
+  return { level, rule, because };
+}
+
+export function decided<Found>(rules: readonly Rule<Found>[], found: Found): Weight {
+  const rule = rules.find((one) => one.applies(found));
+  if (rule === undefined) throw new Error("the last rule of a policy must always apply");
+  return { level: rule.level, rule: rule.id, because: rule.because };
+}
+
+function caseOf(difference: StateDifference, comparison: Comparison): Case {
+  const { group, trial } = comparison;
+  const isOnce = promisesOnce(group) || trial.sent.some((member) => member in group.restored.onceBy);
+  const likeness = doubtAboutCall(group, difference) ?? likenessOf(difference, comparison);
+  return { ...comparison, difference, isOnce, role: roleOf(group, difference, isOnce), likeness };
+}
+
+/** Each such difference gets a rule of its own, so it does not hide a reversal. */
+function isRecord(comparison: Comparison): (difference: StateDifference) => boolean {
+  return (difference) => {
+    const found = caseOf(difference, comparison);
+    const isGuessed = found.likeness !== undefined && !hasClearQuantity(found.group, difference);
+    return found.role !== undefined || isGuessed || isMarkOfRetry(found) || isFailedTry(found);
+  };
+}
+
+/** A second row for one key is never excused. */
+function isOfKeyRecord({ role, difference: { side, change }, clean }: Case): boolean {
+  return role?.kind === "keys" && (side !== "extra" || clean.end.changes.every(({ place }) => place !== change.place));
+}
+
+/** Without a success, the retries were the repeats. Earlier releases sent one only after a fault, and did not mark it. */
+function wasRepeated({ group, trial: { end, fault } }: Case): boolean {
+  const hasSuccess = end.responses.some(({ reading }) => reading === "success");
+  return end.repeat !== undefined || !hasSuccess || (group.restored.evidence === undefined && fault !== undefined);
+}
+
+function isOlder({ group: { restored } }: Case): boolean {
+  return restored.evidence === undefined || (restored.snapshot !== undefined && restored.snapshot.logs === undefined);
+}
+
+function isCall({ difference }: Case): boolean {
+  return difference.change.kind === "call";
+}
+
+/** Such a route has its own question. */
+function runsAgain({ group }: Case): boolean {
+  return !promisesOnce(group) && group.restored.repeat?.effect === "runs-again";
+}

@@ -1,0 +1,59 @@
+/** No experiment knows whether a second request is meant to move money again, so the owner is asked once. */
+import { sourceText } from "../../core/source-line.ts";
+import type { Question } from "../../model/run/footprint.ts";
+import type { RestoredGroup } from "../../model/run/related.ts";
+import { differenceInWords, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isWrong } from "./assessment.ts";
+import { isListedIn } from "./differences.ts";
+import { writesOfRepeat } from "./right-ends.ts";
+import { doubtAboutCall } from "./roles/calls.ts";
+import { movesAmount, quantitiesIn } from "./roles/quantities.ts";
+import { amountIn, byHarm } from "./roles/rank.ts";
+import { isRecord, promisesOnce } from "./roles/roles.ts";
+import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
+
+export function questionedRepeat(group: RestoredGroup): StateDifference | undefined {
+  const { restored, rules } = group;
+  if (!isUnanswered(group)) return undefined;
+  if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
+    return undefined;
+  const again = byHarm(group, writesOfRepeat(group)).filter(
+    (one) => !isListedIn(rules.ignore, one) && !isRecord(group, one) && !doubtAboutCall(group, one),
+  );
+  const isNewRow = ({ side, change }: StateDifference): boolean => side === "extra" && change.kind === "insert";
+  return (
+    again.find((one) => one.change.kind === "call" || (one.side === "other" && movesAmount(group, one))) ??
+    again.find((one) => movesAmount(group, one) || restored.isScheduled || (restored.hasFormToken && isNewRow(one)))
+  );
+}
+
+export function routeQuestions(group: RestoredGroup): readonly Question[] {
+  const [{ restored }, again] = [group, questionedRepeat(group)];
+  if (again === undefined) return [];
+  const choices = [
+    { when: "if a retry must not do that", line: routeLineOf(group, "once") },
+    { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
+  ];
+  const code = restored.source ? ` (${sourceText(restored.source)})` : "";
+  const hasAmount = again.side === "extra" && movesAmount(group, again);
+  const quantity = hasAmount ? (amountIn(group, again) ?? quantitiesIn(group, again.change)[0]) : undefined;
+  const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
+  const repeat = restored.hasFormToken ? "a double click on" : "a repeat of";
+  const message = `${repeat} ${restored.route} runs again: ${differenceInWords(again)}${amount}${code}`;
+  const column = again.side === "other" && siteOfDifference(again);
+  return [{ name: restored.route, ...(column && { column }), harms: ["twice"], message, choices }];
+}
+
+/** Many routes may make one such call. Their questions have its name, so they become one. */
+export function callQuestions(group: RestoredGroup): readonly Question[] {
+  return (isUnanswered(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
+    const doubt = doubtAboutCall(group, one);
+    if (doubt === undefined || isListedIn(group.rules.ignore, one)) return [];
+    const message = `after a repeat of ${group.restored.route}, ${differenceInWords(one)}: ${doubt}`;
+    return { name: one.change.place, harms: ["twice"], message, choices: choicesAt(group, one) };
+  });
+}
+
+function isUnanswered(group: RestoredGroup): boolean {
+  return group.restored.repeat?.effect === "runs-again" && !promisesOnce(group) && !group.restored.answer;
+}

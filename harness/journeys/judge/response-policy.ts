@@ -1,0 +1,89 @@
+/** The part of the policy for responses that no clean sequence has. The first rule that applies decides. */
+import { differencesBetween } from "../../model/run/state-changes.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import { varyingIn } from "./differences.ts";
+import { OF_WHOLE_ROUTE, type Rule, weightOf } from "./policy.ts";
+import { isOtherNumber } from "./roles/quantities.ts";
+import { promisesOnce } from "./roles/roles.ts";
+import { saysFailed } from "./signs.ts";
+import type { Comparison } from "./violation.ts";
+
+interface Case extends Comparison {
+  readonly kind: ViolationKind;
+  /** No difference of the state is a failure. */
+  readonly isRight: boolean;
+}
+
+export const RESPONSE_POLICY: readonly Rule<Case>[] = [
+  {
+    id: "key-in-field",
+    level: "note",
+    when: "Another payload with a used key gets a success, and the key is a field, which may name an object",
+    applies: ({ kind, group: { name, restored } }) =>
+      kind === "not-refused" && restored.onceBy[name] !== "header" && restored.answer !== "once",
+  },
+  {
+    id: "refused-retry",
+    level: "note",
+    when: "After a fault, a request that promises nothing gets a 4xx for good, with all of its work or none",
+    applies: (found) =>
+      (found.kind === "refused-despite-effect" || (isUndone(found) && leftBy(found).length === 0)) &&
+      !isBroken(found) &&
+      !promisesOnce(found.group),
+  },
+  {
+    id: "stored-failure",
+    level: "note",
+    when: "After a fault, each retry gets a stored failure that is no 409 or 5xx. It is no event, and moved no number and made no call",
+    applies: (found) => isUndone(found) && isStoredFailure(found),
+  },
+  {
+    id: "healed-refusal",
+    level: "note",
+    when: "After a fault, each retry is refused, and a later webhook or scheduled run completes the work",
+    applies: (found) => isUndone(found) && found.trial.end.healedBy !== undefined,
+  },
+  {
+    id: "two-deletes",
+    level: "note",
+    when: "Two requests of one DELETE route both succeed, and the state is right",
+    applies: ({ kind, isRight, trial, group: { restored } }) =>
+      kind === "extra-effect" &&
+      isRight &&
+      restored.route.startsWith("DELETE ") &&
+      trial.sent.every((one) => one.includes(restored.route)),
+  },
+  {
+    id: "server-error",
+    level: "note",
+    when: 'A request gets a 5xx without a fault, and the state is right. It is not the plain repeat of a request that promises "once"',
+    applies: ({ kind, trial, group }) => kind === "server-error" && !(trial.kind === "repeat" && promisesOnce(group)),
+  },
+  {
+    id: "asked-route",
+    level: "note",
+    when: "The state is wrong too, and the rule `installer` or `copied-session` asks about it",
+    applies: (found) => found.differences.some((one) => OF_WHOLE_ROUTE.includes(weightOf(one, found).rule)),
+  },
+  { id: "response", level: "failure", when: "Any other response", applies: () => true },
+];
+
+function isUndone({ kind }: Case): boolean {
+  return kind === "valid-request-refused" || kind === "refused-after-partial-effect";
+}
+
+function isBroken({ trial }: Case): boolean {
+  const status = trial.end.responses.at(-1)?.status ?? 0;
+  return status === 0 || status >= 500;
+}
+
+function isStoredFailure(found: Case): boolean {
+  const { group, trial } = found;
+  const isFinal = !isBroken(found) && trial.end.responses.at(-1)?.status !== 409;
+  const hasEffect = leftBy(found).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
+  return isFinal && group.restored.onceBy[group.name] !== "event" && trial.end.changes.some(saysFailed) && !hasEffect;
+}
+
+function leftBy({ group, trial }: Case) {
+  return differencesBetween(trial.end.changes, [], varyingIn(group, trial));
+}

@@ -1,0 +1,62 @@
+/** A call is an effect, unless it may be a verification or a notice of an error. Then the owner is asked once. */
+import { firstCallsIn } from "../../../model/run/first-calls.ts";
+import { routeAt, siteOf } from "../../../model/run/outbound.ts";
+import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
+import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { isListedIn } from "../differences.ts";
+import { writesOfRepeat, writesOnce } from "../right-ends.ts";
+import { amountOfCall, hasClearQuantity } from "./quantities.ts";
+
+/** For the last word of a path. */
+const CHECK = /(verify|verification|validate|validation|introspect|assessment|lookup|token|userinfo)s?(\.\w+)?\/?$/i;
+const NOTICE = /\/(error|exception|envelope|alert|log|metric|trace|track)s?(\.\w+)?\/?$/i;
+const MONEY = /charge|payment|capture|refund|payout|transfer|withdraw/i;
+const RECIPIENT = /^(body\/)?(.*\/)?(to|recipients?|phone(_?number)?|chat_?id)(\/|$)/i;
+
+/** Why the extra call may be no effect. Undefined: nothing suggests that. */
+export function doubtAboutCall(group: RestoredGroup, difference: StateDifference): string | undefined {
+  const { change, side } = difference;
+  if (change.kind !== "call" || side !== "extra" || isListedIn(group.rules.count, difference)) return undefined;
+  const { route } = routeAt(change.place);
+  const hasAmount = amountOfCall(change) !== undefined || hasClearQuantity(group, difference);
+  const isSentOn = recipientOf(change) !== "";
+  // A request that does nothing else exists to make this call.
+  const isBeside = writesOnce(group).some(({ place }) => place !== change.place);
+  if (isBeside && !isSentOn && CHECK.test(route)) return "the call may be a verification";
+  if (MONEY.test(route)) return undefined;
+  if (!isUsual(group, change) && (!hasAmount || NOTICE.test(route))) return "the call may only report an error";
+  if (!isBeside || isSentOn) return undefined;
+  if (NOTICE.test(route)) return "the call may only report to a log";
+  // A verification may send the whole event back.
+  const mayBeCheck = !hasAmount || group.restored.onceBy[group.name] === "event";
+  const isOfRepeat = writesOfRepeat(group).some((one) => one.change.place === change.place);
+  return mayBeCheck && isOfRepeat && firstCallsOf(group).includes(change.place)
+    ? "the call comes before the request reads its data, so it may be a verification"
+    : undefined;
+}
+
+/** A request that succeeds makes such a call, to the same recipient. */
+function isUsual({ trials }: RestoredGroup, call: StateChange): boolean {
+  return trials
+    .filter(({ kind, sent }) => kind === "clean" && new Set(sent).size === sent.length)
+    .filter(({ end }) => end.responses.every(({ reading }) => reading === "success"))
+    .some(({ end }) => end.changes.some((one) => one.place === call.place && recipientOf(one) === recipientOf(call)));
+}
+
+function recipientOf({ cells }: StateChange): string {
+  return Object.entries(cells)
+    .flatMap(([field, value]) => (RECIPIENT.test(field) ? (value ?? []) : []))
+    .join();
+}
+
+/** An older history shows them only in a trace. */
+function firstCallsOf(group: RestoredGroup): readonly string[] {
+  if (group.restored.firstCalls) return group.restored.firstCalls;
+  const traces = group.trials.flatMap(({ sent, trace }: ConfirmedTrial) => (sent[0] === group.name && trace) || []);
+  const steps = (traces[0]?.steps ?? []).map((step) => {
+    if (step.type === "call") return { call: siteOf(step) };
+    return { tables: step.type === "statement" ? [...step.reads, ...step.writes] : [] };
+  });
+  return firstCallsIn(steps, writesOnce(group));
+}

@@ -1,0 +1,167 @@
+/**
+ * Guesses that a write is no effect, from names and from weak signs. A guess proposes a log for the snapshot, or makes
+ * a question of a failure. Only a snapshot of an earlier release still takes one as a note.
+ */
+
+import { senseOfColumn, senseOfTable } from "../../../judge/footprints/usual-names.ts";
+import type { RestoredGroup } from "../../../model/run/related.ts";
+import {
+  isNumeric,
+  type StateChange,
+  type StateDifference,
+  siteOfDifference,
+} from "../../../model/run/state-changes.ts";
+import { differencesFrom } from "../differences.ts";
+import { isOfEachTry, playsFor, writesOfRequest, writesOnce } from "../right-ends.ts";
+import type { Comparison } from "../violation.ts";
+import {
+  isBookkeeping,
+  isCountOfRequests,
+  isNamedAsRecord,
+  isOtherAmount,
+  isState,
+  mayBeLog,
+  namedAmountsIn,
+} from "./names.ts";
+
+const FLAG = /(^|_)(flag|flagged|duplicate|ignored|rejected|invalid)$/i;
+
+/** Why the difference may be harmless. Undefined: nothing suggests that. */
+export function likenessOf(difference: StateDifference, comparison: Comparison): string | undefined {
+  const { group } = comparison;
+  if (difference.change.kind === "call") return undefined;
+  if (isBookkeepingBesideEffect(group, difference)) return "it looks like a count of tries or a sort order";
+  if (isRecordBesideEffect(group, difference)) return "it looks like a log, a cache, or a record of keys";
+  return (
+    likeFlaggedRepeat(difference, comparison) ??
+    likeRecordOfTry(difference, comparison) ??
+    likeBestEffort(difference, comparison) ??
+    likeLastWriter(difference, comparison)
+  );
+}
+
+/** What `init` proposes as a log. */
+export function looksLikeLog(group: RestoredGroup, write: StateDifference): boolean {
+  const { place } = write.change;
+  if (isBookkeepingBesideEffect(group, write)) return true;
+  if (isNamedAsRecord(place)) return isRecordBesideEffect(group, write);
+  return mayBeLog(place) && write.change.kind === "insert" && isOfEachTry(group, place);
+}
+
+/** The service keeps a repeat from writing there, and the request writes only records beside it. */
+export function isOnlyEffect(group: RestoredGroup, { change, column }: StateDifference): boolean {
+  const { repeat, wasSafe } = group.restored;
+  const changes = writesOnce(group);
+  // A login that replaces its session is not guarded.
+  const isGuarded = (repeat?.effect ?? "runs-again") !== "runs-again" && changes.every(({ kind }) => kind !== "delete");
+  const isWritten = changes.some(({ place }) => place === change.place);
+  const isRepeated = isOfEachTry(group, change.place) && wasSafe === undefined;
+  const isWhole = column === undefined || isNamedAsRecord(change.place);
+  return (
+    (isGuarded || wasSafe !== undefined) && isWritten && isWhole && !isRepeated && !hasLastingWrite(group, change.place)
+  );
+}
+
+/** A request that writes nothing else exists to change that number, whatever its name is. */
+function isBookkeepingBesideEffect(group: RestoredGroup, { change, column = "" }: StateDifference): boolean {
+  if (!isBookkeeping(column)) return false;
+  const writes = writesOfRequest(group);
+  const isOwnNumber = isNumeric(change.cells[column]) && writes.some((one) => one.column === column);
+  return (
+    !isOwnNumber || writes.some((one) => !isBookkeeping(one.column ?? "") && senseOfTable(one.change.place) !== "keys")
+  );
+}
+
+function isRecordBesideEffect(group: RestoredGroup, difference: StateDifference): boolean {
+  const { change, column } = difference;
+  const { onceBy, isPage, ofEachRequest = [], repeat, wasSafe, varying } = group.restored;
+  const changes = writesOnce(group);
+  const isKeyless = !(group.name in onceBy);
+  // A page fills caches and counts its views. One that makes a call or changes a state is a request like any other.
+  const isOfPage =
+    isKeyless && isPage && !changes.some(({ kind, was = {} }) => kind === "call" || Object.keys(was).some(isState));
+  const isCount = isCountOfRequests(difference) || (change.expires && isOfEachTry(group, change.place));
+  const isPassing = (isOfPage || change.expires) && (!isOtherAmount(difference) || isCount);
+  const isOfEachRequest =
+    [change.place, siteOfDifference(difference)].some((site) => ofEachRequest.includes(site)) &&
+    senseOfTable(change.place) !== "effect";
+  if (!(isPassing || isOfEachRequest || isNamedAsRecord(change.place))) return false;
+  const columns = column === undefined ? namedAmountsIn(change, varying) : [column];
+  // A stored request or response has its amounts inside a document.
+  if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
+  // A hold on a seat expires too, and may be all that its request writes.
+  const mayBeHold = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
+  const isSafe = (repeat?.effect ?? "runs-again") !== "runs-again";
+  const isGuarded = isSafe && !isPassing && changes.every(({ kind }) => kind !== "delete");
+  const needsOtherWrite = !isKeyless || wasSafe || mayBeHold || isGuarded;
+  return !needsOtherWrite || hasLastingWrite(group, change.place);
+}
+
+function hasLastingWrite(group: RestoredGroup, besides: string): boolean {
+  return writesOnce(group).some(({ place, expires }) => !expires && !isNamedAsRecord(place) && place !== besides);
+}
+
+/** The service stores each delivery of an event, and flags a repeat. A row of nothing but ids may link to it. */
+function likeFlaggedRepeat({ change, side }: StateDifference, { group, differences }: Comparison): string | undefined {
+  const isFlagged = ({ place, cells }: StateChange): boolean =>
+    isOfEachTry(group, place) &&
+    writesOnce(group).some(
+      (first) =>
+        first.place === place &&
+        Object.keys(cells).some((one) => FLAG.test(one) && cells[one] === "true" && first.cells[one] === "false"),
+    );
+  if (side !== "extra" || change.kind !== "insert" || group.restored.onceBy[group.name] !== "event") return undefined;
+  const isLink = isOfEachTry(group, change.place) && Object.keys(change.cells).every((one) => /(^|_)id$/.test(one));
+  const rows = isLink ? differences.flatMap((one) => (one.side === "extra" ? one.change : [])) : [change];
+  return rows.some(isFlagged) ? "the service stores the repeat, and flags it" : undefined;
+}
+
+function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clean }: Comparison): string | undefined {
+  const { isScheduled, repeat, varying } = group.restored;
+  // The log of a scheduled run counts what the run did.
+  const isOfEachRun = isScheduled && isOfEachTry(group, change.place);
+  if (side !== "extra") return isOfEachRun ? "each run writes it" : undefined;
+  const hasAmount = namedAmountsIn(change, varying).some((one) => !one.includes("/"));
+  if (change.kind !== "insert" || (hasAmount && !isOfEachRun)) return undefined;
+  const isUsual = [...clean.end.changes, ...writesOnce(group)].some(({ place }) => place === change.place);
+  if (trial.fault && !isUsual) return "only a fault writes it";
+  if (!isOfEachTry(group, change.place)) return undefined;
+  if (repeat?.effect === "refused") return "a refused request writes it too";
+  return mayBeLog(change.place) ? "each try writes it" : undefined;
+}
+
+/** A fault has removed or left a row on which nothing depends, and the request has done its other work. */
+function likeBestEffort(difference: StateDifference, { group, trial, clean }: Comparison): string | undefined {
+  const { change, side } = difference;
+  const { onceBy, unread, varying, repeat } = group.restored;
+  const isOtherText = side === "other" && [difference.found, difference.due].every((one) => one?.startsWith("["));
+  const isOfNewRow = change.kind === "insert" && (side !== "other" || isOtherText);
+  // A log describes the work in a document, with its amounts.
+  const amounts = namedAmountsIn(change, varying).filter((one) => !(one.includes("/") && mayBeLog(change.place)));
+  if (!trial.fault || !isOfNewRow || group.name in onceBy || amounts.length > 0) return undefined;
+  const others = clean.end.changes.filter(({ place }) => place !== change.place);
+  if (!others.some(({ place }) => trial.end.changes.some((one) => one.place === place))) return undefined;
+  if (isOtherText) return "a new row has another text";
+  if (senseOfTable(change.place) === "effect") return undefined;
+  if (mayBeLog(change.place)) return "it looks like a log";
+  if (side === "extra") {
+    // An order without its items has no amount either.
+    const isPlain = others.every((one) => one.kind !== "call" && namedAmountsIn(one, varying).length === 0);
+    return isPlain && repeat?.effect === "runs-again" ? "a failed try has left the row" : undefined;
+  }
+  const isCaught = trial.fault.id === "write-refused" && trial.end.responses[0]?.reading === "success";
+  if (isCaught && !trial.end.isInJob) return "the service goes on without this row";
+  return unread.includes(change.place) ? "the journey never reads the row" : undefined;
+}
+
+/** Two requests overwrite a text, and another order of them leaves this one. */
+function likeLastWriter(difference: StateDifference, { group, trial }: Comparison): string | undefined {
+  const { change, column = "" } = difference;
+  if (trial.fault || change.kind !== "update" || isOtherAmount(difference) || isState(column)) return undefined;
+  const site = siteOfDifference(difference);
+  const isOfOtherOrder = playsFor(group, trial).some(
+    (other) =>
+      new Set(other.sent).size > 1 && !differencesFrom(group, trial, other).map(siteOfDifference).includes(site),
+  );
+  return isOfOtherOrder ? "the other order of the requests leaves that value" : undefined;
+}

@@ -1,0 +1,83 @@
+/** Answers the questions of the runner. */
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { TrialReview } from "../../model/run/restored.ts";
+import type { RouteJudge } from "../../model/run/route-judge.ts";
+import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";
+import { isListedIn, isSurplus } from "./differences.ts";
+import { questionedRepeat } from "./repeat-question.ts";
+import { cleanOf, isOfEachTry, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
+import { isCounted, roleOf } from "./roles/roles.ts";
+import { compared } from "./violation.ts";
+import { wrongPlacesOf } from "./wrong-places.ts";
+
+/** The fields of one document count as one site. */
+const IN_DOCUMENT = /(\.\w+)\/\S*$/;
+
+export const routeJudge: RouteJudge = {
+  review: reviewTrial,
+  runsAgain,
+  hasOtherEffect,
+  recordsOf,
+  questionedChange: (group) => questionedRepeat(group)?.change,
+};
+
+export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialReview {
+  const sequences = sequencesFor(group, trial);
+  const found = assess(group, trial);
+  if (found === undefined) {
+    const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
+    return { level: "failure", sites: [], places: [], wrong: [], ...traits, sequences, nearest: [] };
+  }
+  const level = levelOf(found);
+  const ofLevel = found.differences.filter((one) => one.level === level);
+  const worst = ofLevel.map(({ difference }) => difference);
+  const sites = worst.map(
+    (one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one).replace(IN_DOCUMENT, "$1")}`,
+  );
+  return {
+    level,
+    sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
+    places: [...new Set(worst.map(({ change }) => change.place))],
+    wrong: wrongPlacesOf(found),
+    hasSurplus: worst.some(isSurplus),
+    hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
+    isFinal:
+      level === "failure" &&
+      !found.response &&
+      found.clean.sent.length > 0 &&
+      worst.every(({ change, side }) => change.kind === "call" && side === "extra"),
+    needsRepeat: level === "question" && ofLevel.every(({ rule }) => rule === "key-unproved"),
+    sequences,
+    nearest: found.clean.sent,
+  };
+}
+
+/** A write that is only in question gets that question from the trial of the repeat. */
+function runsAgain(group: RestoredGroup, twice: RestoredTrial): boolean {
+  const found = besideOneRequest(group, twice);
+  return found !== undefined && levelOf(found) === "failure";
+}
+
+/** A copy of the request in a log or beside its key is no other effect. */
+function hasOtherEffect(group: RestoredGroup, play: RestoredTrial): boolean {
+  const { holdsKey = [] } = group.restored.evidence ?? {};
+  return (besideOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
+    const isRecord = holdsKey.includes(change.place) || isOfEachTry(group, change.place);
+    const isOnlyWrite = writesOnce(group).every(({ place }) => place === change.place);
+    return level === "failure" || (level === "question" && (!isRecord || isOnlyWrite));
+  });
+}
+
+function recordsOf(group: RestoredGroup): readonly string[] {
+  const effects = writesOfRequest(group).filter(
+    (write) => !isListedIn(group.rules.ignore, write) && (isCounted(group, write) || !roleOf(group, write)),
+  );
+  const places = new Set(writesOnce(group).map(({ place }) => place));
+  return [...places].filter((place) => effects.every(({ change }) => change.place !== place));
+}
+
+function besideOneRequest(group: RestoredGroup, play: RestoredTrial): Assessment | undefined {
+  const clean = cleanOf(group, [group.name]);
+  return clean && weighed(compared(group, play, clean, true));
+}

@@ -1,0 +1,107 @@
+/** What a reader must know about a route beside its failures and questions: its notes, and what was not tested. */
+
+import { grouped } from "../../core/grouped.ts";
+import type { WatchedTables } from "../../model/run/footprint.ts";
+import type { RestoredGroup } from "../../model/run/related.ts";
+import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isWrong } from "./assessment.ts";
+import { isListedIn, isSurplus } from "./differences.ts";
+import { unfinishedWorkOf } from "./recovery-question.ts";
+import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
+import { isInbox, roleOf } from "./roles/roles.ts";
+import { assessmentsOf, countedTrials, routeLineOf } from "./route-tallies.ts";
+
+/** It has the same words for each route, so a report has it once. */
+const UNFINISHED = "the run ended before its last trial. The line of each route says which trials it has had";
+
+/** Why the route cannot pass. */
+export function routeObstacles(group: RestoredGroup): readonly string[] {
+  const { name, obstacles, restored } = group;
+  const accept = `To accept that, add \`${routeLineOf(group, "untested")}\``;
+  const isOpen = restored.notTested !== undefined && restored.answer !== "untested";
+  const [slow] = [...assessmentsOf(group)].find(([{ end }, found]) => end.slowPoll && isWrong(found)) ?? [];
+  const ofRecovery = `the recovery after ${slow?.words} was not tested, because ${slow?.end.slowPoll} runs too seldom. Shorten its interval, or give it as work.comesBackMs`;
+  const unfinished = unfinishedWorkOf(group);
+  return [
+    ...obstacles,
+    ...(isOpen
+      ? [restored.isUnfinished ? UNFINISHED : `${name} was not tested: ${restored.notTested}. ${accept}`]
+      : []),
+    ...(slow ? [ofRecovery] : []),
+    ...(unfinished ? [`${unfinished}. Give the time that a sweep may need as work.comesBackMs`] : []),
+  ];
+}
+
+export function routeFootprints(group: RestoredGroup): WatchedTables["footprints"] {
+  const all = writesOfRequest(group);
+  return all.map((one) => ({
+    operation: group.name,
+    name: siteOfDifference(one),
+    role: isListedIn(group.rules.ignore, one) ? "ignored" : roleOf(group, one) ? "log" : "effect",
+    seen: "a clean play writes it",
+  }));
+}
+
+/** The tables in which a repeat adds a row, although it counts as changing nothing. */
+export function recordsOfRepeat(group: RestoredGroup): readonly string[] {
+  const { restored, rules } = group;
+  if (restored.repeat?.effect !== "changes-nothing") return [];
+  const added = writesOfRepeat(group)
+    .filter((one) => one.side === "extra" && one.change.kind === "insert" && !isListedIn(rules.ignore, one))
+    .map(({ change }) => change.place);
+  return [...new Set(added)].filter((place) => !restored.ofEachRequest?.includes(place));
+}
+
+/** Differences that fail nothing, each with its reason. */
+export function routeNotes(group: RestoredGroup): Record<"notes" | "serverErrors", string[]> {
+  const all = [...assessmentsOf(group)].flatMap(([{ words }, found]) => {
+    if (isWrong(found)) return [];
+    const { differences, response } = found;
+    return [
+      ...differences.map(({ difference, because, rule }) => ({
+        topic: `${difference.change.place} ${because}`,
+        // With the same words for each route, a report has it once.
+        text:
+          rule === "request-log"
+            ? `even a refused request writes ${siteOfDifference(difference)}, so a difference there fails nothing (rule ${rule})`
+            : `after ${words}, ${differenceInWords(difference)}: ${because} (rule ${rule})`,
+      })),
+      ...(response ? [{ topic: response.kind, text: `after ${words}, ${response.found}` }] : []),
+    ];
+  });
+  const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
+  return {
+    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group), ...unconfirmed(group)],
+    serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? text : [])),
+  };
+}
+
+function unsaved({ restored: { isUnsaved, route } }: RestoredGroup): readonly string[] {
+  return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
+}
+
+/** Not every client retries. One with a key does, so there only deleted rows count. */
+function halfDone(group: RestoredGroup): readonly string[] {
+  const kinds = group.name in group.restored.onceBy ? ["delete"] : ["delete", "update"];
+  const rowsIn = (changes: RestoredGroup["trials"][number]["end"]["changes"] = []): number =>
+    changes.filter(({ kind, place }) => kinds.includes(kind) && (kind === "delete" || !isInbox(group, place))).length;
+  const { changes, beforeJobs = changes } = cleanOf(group, [group.name])?.end ?? {};
+  const due = rowsIn(beforeJobs);
+  const trial = group.trials.find(
+    ({ end, fault }) => fault && rowsIn(end.beforeRetry) > 0 && rowsIn(end.beforeRetry) < due,
+  );
+  if (trial === undefined) return [];
+  return [
+    `after ${trial.words}, the client gets an error, but ${rowsIn(trial.end.beforeRetry)} of ${due} rows are deleted or changed. The work stays half done until a retry`,
+  ];
+}
+
+function unconfirmed(group: RestoredGroup): readonly string[] {
+  const wrong = [...assessmentsOf(group)].filter(([, found]) => isWrong(found));
+  if (wrong.some(([{ end }]) => end.isSecondPlay) || countedTrials(group).some(([, found]) => isWrong(found)))
+    return [];
+  // What was only missing has come during the longer waits of the second play.
+  const [trial] =
+    wrong.find(([, found]) => found.differences.some((one) => one.level !== "note" && isSurplus(one.difference))) ?? [];
+  return trial ? [`${trial.words} looked wrong once, and was right when it was played again`] : [];
+}

@@ -1,0 +1,123 @@
+/** Gives the ledger what each trial on a checkpoint shows. */
+
+import { grouped } from "../../core/grouped.ts";
+import { onceFor } from "../../core/once-for.ts";
+import { WEIGHTS } from "../../judge/ledger/harm.ts";
+import type { Question } from "../../model/run/footprint.ts";
+import { routeAt } from "../../model/run/outbound.ts";
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { choicesFor, lineFor } from "../../model/run/writes.ts";
+import type { RouteAnswer } from "../../model/target/journeys.ts";
+import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
+import { isSurplus } from "./differences.ts";
+import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
+import { doubtAboutCall } from "./roles/calls.ts";
+
+/** Of all trials but the clean ones. */
+export const assessmentsOf = onceFor((group: RestoredGroup): ReadonlyMap<RestoredTrial, Assessment> => {
+  const entries = group.trials.flatMap((trial) => {
+    const found = trial.kind === "clean" ? undefined : assess(group, trial);
+    return found ? [[trial, found] as const] : [];
+  });
+  return new Map(entries);
+});
+
+/** A trial that looks wrong counts only in its second play, and only if no slow poll or sweep may still repair it. */
+export function countedTrials(group: RestoredGroup): readonly (readonly [RestoredTrial, Assessment])[] {
+  return [...assessmentsOf(group)].flatMap(([trial, found]) => {
+    const { isSecondPlay, slowPoll, storedIn } = trial.end;
+    if (!isWrong(found) || (isSecondPlay && !slowPoll && !storedIn)) return [[trial, found] as const];
+    const asked = isSecondPlay ? undefined : askedInstead(group, trial, found);
+    return asked ? [[trial, asked] as const] : [];
+  });
+}
+
+/** By marker. */
+export function routeTallies(group: RestoredGroup): readonly (readonly [string, readonly Tally[]])[] {
+  return countedTrials(group).map(([trial, found]) => [trial.reference, talliesOf(group, trial, found)]);
+}
+
+/** An older history has no second play for what was a note then, so that can only become a question. */
+function askedInstead(group: RestoredGroup, trial: RestoredTrial, found: Assessment): Assessment | undefined {
+  const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
+  if (group.restored.evidence !== undefined || wasPlayedAgain) return undefined;
+  const weighty = found.differences.filter(({ level }) => level !== "note");
+  if (found.response?.level === "failure" || !weighty.every(({ rule }) => FORMER_NOTES.includes(rule)))
+    return undefined;
+  return { ...found, differences: weighty.map((one) => ({ ...one, level: "question" })) };
+}
+
+export function routeLineOf({ restored: { journey, route } }: RestoredGroup, answer: RouteAnswer): string {
+  const key = `journeys.${journey}.routes.${route}`;
+  return `${/: |[^\w ./:-]/.test(key) ? JSON.stringify(key) : key}: ${answer}`;
+}
+
+export function choicesAt(group: RestoredGroup, difference: StateDifference): Question["choices"] {
+  const { route, dependency } = routeAt(difference.change.place);
+  // One answer covers all fields of a document.
+  const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
+  if (difference.change.kind !== "call" || !dependency)
+    return choicesFor([site], group.rules, difference.side === "missing");
+  const choices = [
+    { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },
+    { when: "if this call is no effect", line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]` },
+  ];
+  // `allowed` would permit far more than this call.
+  if (doubtAboutCall(group, difference)) return choices;
+  const other =
+    difference.side === "missing"
+      ? { when: "if a fault may lose it", line: `dependencies.${dependency}.atMostOnce: true` }
+      : { when: "if each request is a new one", line: routeLineOf(group, "allowed") };
+  return [...choices, other];
+}
+
+function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment): readonly Tally[] {
+  const { response, differences } = found;
+  const weighty = differences.filter(({ level }) => level !== "note");
+  const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
+  const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, found, first));
+  const work = response?.level === "failure" ? response.work : "equal";
+  return [...ofState, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
+}
+
+function tallyOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment, weighed: WeighedDifference): Tally {
+  const [{ difference, level, rule, because }, { clean }] = [weighed, found];
+  const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
+  // Beside a sequence that did nothing, what is there is a part of one execution.
+  const isPart = trial.fault !== undefined && clean.sent.length === 0;
+  return {
+    source: difference.change.kind === "call" ? "call" : "table",
+    site: isOfRoute ? group.restored.route : siteOfDifference(difference),
+    ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
+    isProof: level === "failure",
+    isMain: false,
+    amounts: { ...amountsOf(difference, found), sent: wordsOf(trial, found), after: clean.words },
+    choices: isOfRoute ? routeChoices(group, because) : choicesAt(group, difference),
+  };
+}
+
+function routeChoices(group: RestoredGroup, because: string | undefined): Question["choices"] {
+  return [
+    { when: "if that must not happen", line: routeLineOf(group, "once") },
+    { when: `if ${because}`, line: routeLineOf(group, "untested") },
+  ];
+}
+
+/** What happened, with the final repeat if that has done the harm. */
+export function wordsOf({ words, end }: RestoredTrial, { changes }: Assessment): string {
+  return end.beforeRepeat !== undefined && changes === end.changes ? `${words}, then a repeat` : words;
+}
+
+export function amountsOf(difference: StateDifference, { changes, clean }: Assessment) {
+  if (difference.side === "other") {
+    const { found, due } = difference;
+    return { what: siteOfDifference(difference), found: valueInWords(found), expected: valueInWords(due) };
+  }
+  const { kind, place } = difference.change;
+  const things = kind === "call" ? "calls to" : kind === "delete" ? "deleted rows in" : "new rows in";
+  const countIn = (all: typeof changes): string =>
+    String(all.filter((one) => one.place === place && one.kind === kind).length);
+  return { what: `the number of ${things} ${place}`, found: countIn(changes), expected: countIn(clean.end.changes) };
+}

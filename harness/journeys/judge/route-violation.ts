@@ -1,0 +1,69 @@
+/** Words the failure of a trial on a checkpoint. */
+
+import type { Proof } from "../../model/run/invariant.ts";
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import { siteOfDifference } from "../../model/run/state-changes.ts";
+import type { Harm } from "../../model/target/harm.ts";
+import { repeatInWords } from "../../model/target/journeys.ts";
+import type { Assessment } from "./assessment.ts";
+import { byHarm } from "./roles/rank.ts";
+import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
+
+const OTHERS_NAMED_MAX = 3;
+
+/** `wrong`: the differences that fail it, the worst first. `kept`: where a try that did no work has written. */
+export function factsOfFailure(group: RestoredGroup, trial: RestoredTrial, found: Assessment) {
+  const { clean, differences } = found;
+  const response = found.response?.level === "failure" ? found.response : null;
+  const [worst, ...others] = byHarm(
+    group,
+    differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
+  );
+  const state = worst && amountsOf(worst, found);
+  const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
+  const { withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
+  const [last] = Object.values(trial.refused);
+  const kept =
+    response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
+  const details = [
+    also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
+    kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
+    `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
+    withoutHolding && `Without holding, it happened in ${withoutHolding.failed} of ${withoutHolding.tries} tries`,
+    // A held request may block its whole process, so one replica proves nothing about a race.
+    needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",
+  ].flatMap((text) => text || []);
+  const got = [response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
+  return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
+}
+
+export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: Assessment, harm: Harm): Proof {
+  const { wrong, response, state, got, details } = factsOfFailure(group, trial, found);
+  const [worst] = wrong;
+  const sentences = [
+    `after ${wordsOf(trial, found)}, ${got}`,
+    state && `After ${found.clean.words} it is ${state.expected}`,
+    ...regressionIn(group, trial),
+    ...details,
+  ];
+  const kind = harm === "twice" ? "extra-effect" : worst?.side === "other" ? "wrong-final-state" : "missing-effect";
+  const mayRecover = trial.fault !== undefined && harm !== "twice" && !group.hasWaited && group.hasBackgroundWork;
+  return {
+    harm,
+    kind: response?.kind ?? kind,
+    message: sentences.filter(Boolean).join(". "),
+    expected: state ? `${state.what}: ${state.expected}` : (response?.expected ?? ""),
+    actual: state ? `${state.what}: ${state.found}` : (response?.found ?? ""),
+    markers: [trial.reference],
+    ...(mayRecover && { permit: "work.comesBackMs (how long a job may take to repair it)" }),
+  };
+}
+
+/** A sentence, if the trial shows that the route is no longer as safe as its snapshot says. */
+export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): readonly string[] {
+  const { wasSafe } = group.restored;
+  if (wasSafe === undefined || kind !== "repeat") return [];
+  return [
+    `The snapshot says "${repeatInWords(wasSafe)}", and now a repeat runs again. If you intend that, add \`${routeLineOf(group, "allowed")}\``,
+  ];
+}

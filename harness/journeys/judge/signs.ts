@@ -1,0 +1,119 @@
+/** The conditions of the policy that look at values and at the course of a trial. */
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
+import { cleanOf, writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
+import { countsTries, isInbox, promisesOnce } from "./roles/roles.ts";
+import type { Comparison } from "./violation.ts";
+
+const FAILED =
+  /(^|[_.-])(fail(ed|ure)?|declined|cancell?ed|error(ed)?|refused|rejected|duplicated?|ignored|skipped|abandoned|void(ed)?|stale|expired)($|[_.-])/i;
+
+type Found = Comparison & { readonly difference: StateDifference };
+
+/** A late event may rightly do less, or other things. It must not undo what the request before it has set. */
+export function isOfOtherOrder({ group, trial, difference }: Found): boolean {
+  if (trial.kind !== "order") return false;
+  if (difference.side !== "other") return true;
+  const { changes = [] } = cleanOf(group, trial.sent.slice(0, 1), trial.story)?.end ?? {};
+  const { change, column, due } = difference;
+  const isUndone = changes.some(
+    ({ place, row, cells }) => place === change.place && row === change.row && cells[column] === due,
+  );
+  // An event that came early was acknowledged, so its sender will not bring it again.
+  const isDropped = changes.every(({ place }) => isInbox(group, place));
+  return !isUndone && !isDropped;
+}
+
+export function isMarkOfRetry({ group, trial, difference }: Found): boolean {
+  if (difference.side !== "other" || difference.change.kind !== "insert") return false;
+  const owner = countsTries(group, difference);
+  if (owner === undefined || (owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference))) return false;
+  const { change, found, due, laterBy } = difference;
+  const isOnlyWrite = writesOnce(group).every(({ place }) => place === change.place);
+  // One seat that is added to its row again looks like a count of tries.
+  if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
+  const isCount = /^\d$/.test(found ?? "") && /^[01]?$/.test(due ?? "") && Number(found) > Number(due);
+  const isError = due === null && found?.startsWith("[") === true;
+  const isDelay = owner === "job" && (laterBy !== undefined || (due === null && found === "<today>"));
+  return isCount || (isDisturbed(trial) && (isError || isDelay));
+}
+
+export function isLeftLock({ group, trial, clean, difference }: Found): boolean {
+  const { change, side } = difference;
+  const hasTime = change.times !== undefined || Object.values(change.cells).includes("<today>");
+  const expires = change.expires || (hasTime && group.restored.evidence?.transient.includes(change.place) === true);
+  const isLeft = side === "extra" && change.kind === "insert" && usualRows(group, clean, change.place).length === 0;
+  return isDisturbed(trial) && expires && isLeft && !hasClearQuantity(group, difference);
+}
+
+/** The row says itself that it had no effect, as a payment with the status `failed` does. */
+export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
+  return Object.values(cells).some((value) => FAILED.test(value ?? ""));
+}
+
+export function isFailedTry({ group, trial, clean, difference: { change, side } }: Found): boolean {
+  const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
+  const isNew = side === "extra" && change.kind === "insert";
+  return isTry && isNew && saysFailed(change) && !usualRows(group, clean, change.place).some(saysFailed);
+}
+
+/** Beside the records, nothing is missing, each balance is right, and the further rows of a table add up to zero. */
+export function isReversed(found: Found, isRecord: (one: StateDifference) => boolean): boolean {
+  const { group, trial, clean, differences } = found;
+  if (trial.end.responses.every(({ reading }) => reading === "success")) return false;
+  if (found.difference.side !== "extra" || differences.some((one) => one.side !== "extra" && !isRecord(one)))
+    return false;
+  const effects = differences.filter((one) => !isRecord(one));
+  if (!effects.includes(found.difference)) return false;
+  const rows = effects.map(({ change }) => change);
+  // The two sides of a double entry add up to zero as well, but those of a clean request do so too.
+  return rows.some((row) =>
+    quantitiesIn(group, row).some(
+      (column) => addUpToZero(rows, row.place, column) && !addUpToZero(clean.end.changes, row.place, column),
+    ),
+  );
+}
+
+/** A call without a key cannot commit with a write. After a fault it comes at least once, or at most once. */
+export function mayBeLostOrRepeated({ group, trial, difference }: Found): "repeat" | "lose" | undefined {
+  return isDisturbed(trial) && difference.side !== "other"
+    ? group.restored.faultMay[difference.change.place]
+    : undefined;
+}
+
+/** A log gets a row from each try, and a count of tries moves by one. */
+export function isWrongQuantity({ group, trial, difference }: Found): boolean {
+  const { change, side, column = "" } = difference;
+  const isAt = (one: { readonly place: string }): boolean => one.place === change.place;
+  const isGuarded = writesOnce(group).some(isAt) && !writesOfRepeat(group).some((one) => isAt(one.change));
+  // After a fault, a log may describe the work twice. The amounts inside its document book nothing.
+  const isDescribed =
+    trial.fault && !promisesOnce(group) && quantitiesIn(group, change).every((one) => one.includes("/"));
+  if (side === "extra")
+    return change.kind === "insert" && isGuarded && !isDescribed && hasClearQuantity(group, difference);
+  if (change.expires || !isOtherNumber(group, difference)) return false;
+  return writesOnce(group).some(
+    (one) =>
+      isAt(one) && isNumeric(one.was?.[column]) && Math.abs(Number(one.cells[column]) - Number(one.was?.[column])) > 1,
+  );
+}
+
+/** It had a fault, or a lease expired. */
+function isDisturbed({ fault, end }: RestoredTrial): boolean {
+  return fault !== undefined || end.hasExpired === true;
+}
+
+function holdsKey({ restored }: RestoredGroup, { change }: StateDifference): boolean {
+  return restored.evidence?.holdsKey.includes(change.place) ?? true;
+}
+
+function usualRows(group: RestoredGroup, clean: RestoredTrial, place: string): readonly StateChange[] {
+  return [...clean.end.changes, ...writesOnce(group)].filter((one) => one.place === place);
+}
+
+function addUpToZero(changes: readonly StateChange[], place: string, column: string): boolean {
+  const rows = changes.filter((row) => row.place === place);
+  return Math.abs(rows.reduce((sum, { cells }) => sum + Number(cells[column]), 0)) < SUM_TOLERANCE;
+}

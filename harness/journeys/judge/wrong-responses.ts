@@ -1,0 +1,114 @@
+/** What the clients of a trial were told, where no clean sequence tells them that. */
+
+import type { Told, WEIGHTS } from "../../judge/ledger/harm.ts";
+import type { ReadResponse } from "../../model/run/restored.ts";
+import { differencesBetween } from "../../model/run/state-changes.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import { varyingIn } from "./differences.ts";
+import { decided, type Weight } from "./policy.ts";
+import { RESPONSE_POLICY } from "./response-policy.ts";
+import { cleanOf, countOf, isOfEachTry } from "./right-ends.ts";
+import { likenessOf } from "./roles/likeness.ts";
+import { roleOf } from "./roles/roles.ts";
+import type { Comparison } from "./violation.ts";
+
+interface Finding {
+  readonly kind: ViolationKind;
+  /** For the ledger: what the client believes, and how the work compares with one execution. */
+  readonly told: Told;
+  readonly work: keyof typeof WEIGHTS;
+  readonly found: string;
+  readonly expected: string;
+}
+
+export interface WrongResponse extends Finding, Weight {}
+
+/** `isRight`: no difference of the state is a failure. */
+export function wrongResponseIn(comparison: Comparison, isRight: boolean): WrongResponse | null {
+  const finding = findingIn(comparison, isRight);
+  return finding && { ...finding, ...decided(RESPONSE_POLICY, { ...comparison, kind: finding.kind, isRight }) };
+}
+
+function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
+  const { trial, explainsResponses } = comparison;
+  if (trial.kind === "variation") return replayOfOtherRequest(comparison);
+  const hasSuccess = trial.end.responses.some(({ reading }) => reading === "success");
+  if (trial.fault && !hasSuccess) return lastingRefusal(comparison, isRight);
+  if (!explainsResponses) return TOO_MANY_SUCCESSES;
+  return isRight ? (otherResults(comparison) ?? serverError(comparison)) : null;
+}
+
+const TOO_MANY_SUCCESSES: Finding = {
+  kind: "extra-effect",
+  told: "success",
+  work: "surplus",
+  found: "more requests succeed than if they come one after another",
+  expected: "the successes and refusals of one order",
+};
+
+function replayOfOtherRequest(comparison: Comparison): Finding | null {
+  const { group, trial } = comparison;
+  const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
+  if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
+  const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((due) =>
+    differencesBetween(trial.end.changes, due, varyingIn(group, trial)).every(
+      (one) => roleOf(group, one) ?? (isOfEachTry(group, one.change.place) && likenessOf(one, comparison)),
+    ),
+  );
+  if (!isUnchanged) return null;
+  return {
+    kind: "not-refused",
+    told: "success",
+    work: "lacking",
+    found: "a different request with a used key gets a success, and is not executed",
+    expected: "a refusal",
+  };
+}
+
+function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Finding | null {
+  const refusal = { told: "refusal-after-failure", expected: "a success for a retry" } as const;
+  if (isRight && countOf(clean, group.name, ["success"]) > 0) {
+    // That is how this route says "already done".
+    if (trial.end.responses.at(-1)?.status === group.restored.repeat?.status) return null;
+    const found = "the work is done, but no retry is told so";
+    return { ...refusal, kind: "refused-despite-effect", work: "equal", found };
+  }
+  return {
+    ...refusal,
+    kind: isRight ? "valid-request-refused" : "refused-after-partial-effect",
+    work: "lacking",
+    found: `the work is ${isRight ? "not" : "only half"} done, and every retry is refused`,
+  };
+}
+
+/** A field counts if a plain repeat has it too: a replay may be shorter than the first response. */
+function otherResults({ group, trial }: Comparison): Finding | null {
+  const { name, restored } = group;
+  if (restored.onceBy[name] === undefined || restored.onceBy[name] === "event") return null;
+  const idsIn = (all: readonly ReadResponse[] = []) =>
+    all.flatMap(({ member, ids }) => (member === name && ids ? [ids] : []));
+  const [first = {}, replay = {}] = idsIn(cleanOf(group, [name, name])?.end.responses);
+  const field = Object.keys(first).find(
+    (one) => one in replay && new Set(idsIn(trial.end.responses).map((ids) => ids[one])).size > 1,
+  );
+  if (field === undefined) return null;
+  return {
+    kind: "several-results",
+    told: "success-and-refusal",
+    work: "equal",
+    found: `two successes for one key differ in ${field}`,
+    expected: "the same result in each success",
+  };
+}
+
+function serverError({ trial }: Comparison): Finding | null {
+  const error = trial.end.responses.find(({ status }) => status >= 500 || status === 0);
+  if (trial.fault || trial.kind === "order" || trial.kind === "early" || error === undefined) return null;
+  return {
+    kind: "server-error",
+    told: "success-and-refusal",
+    work: "equal",
+    found: `a request gets ${error.status || "no response"} without a fault`,
+    expected: "a success or a refusal",
+  };
+}

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialFamily } from "../../model/run/trial-identity.ts";
+import { trialOf } from "../../plan/trials/trial-steps.ts";
+import { sequenceTrial } from "../trials/plans/route-plans.ts";
+import { Findings } from "./findings.ts";
+
+test.each([
+  [10, 3, true],
+  [3, 0, false],
+  [4, 9, false],
+])("%i trials miss a job and %i reach it: untested is %s", (missed, reached, isUntested) => {
+  const at = { kind: "write", place: "orders", isLate: true } as const;
+  const plan = trialOf("interleaving", [{ do: "overtake", members: ["A"], at }]);
+  const findings = new Findings();
+  for (let tried = 0; tried < missed + reached; tried += 1) findings.noteTry(plan, tried < reached);
+  expect(findings.hasMissedJob).toBe(isUntested);
+});
+
+const named = (family: TrialFamily) => ({
+  plan: sequenceTrial("repeat", ["A", "A"], { words: family }),
+  identity: { family, name: family },
+});
+
+test.each<[TrialFamily, string, boolean]>([
+  ["fault", "orders: extra", true],
+  ["fault", "mails: missing", false],
+  ["pair-race", "orders: extra", false],
+])(
+  "after a repeat has doubled orders, a trial of the family %s with %s follows from it: %s",
+  (family, wrong, follows) => {
+    const findings = new Findings();
+    findings.addFailure({ ...named("repeat"), wrong: ["orders: extra"], isSlow: false, stillFails: () => true });
+    const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
+    const review: TrialReview = {
+      level: "failure",
+      wrong: [wrong],
+      sites: [],
+      places: [],
+      sequences: [],
+      nearest: [],
+      ...traits,
+    };
+    expect([findings.followsFromFailure(named(family), review), findings.wouldHang(named(family))]).toEqual([
+      follows,
+      false,
+    ]);
+  },
+);

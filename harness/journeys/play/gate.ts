@@ -1,0 +1,282 @@
+/**
+ * Every statement and call of a service passes here while its trials run on checkpoints. The gate knows when the
+ * service is at work, stops it for a restore, and holds or fails one chosen point.
+ */
+import type { Passage } from "../../environment/dependencies/call-faults.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import { until } from "../../environment/until.ts";
+import { siteOf } from "../../model/run/outbound.ts";
+import type { HandlerPoint } from "../../model/run/trial-plan.ts";
+import { placeWrittenBy } from "../../runner/trials/handler-fault.ts";
+import { type HeldSession, rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
+import { type Decision, type Passing, type Position, StatementWatch } from "../../store-proxy/statement-watch.ts";
+import { namesQueue } from "../../stores/list.ts";
+import type { HeardPoint } from "../trials/plans/route-plans.ts";
+import { JobPace, type Process } from "./job-pace.ts";
+import { OpenWrites } from "./open-writes.ts";
+import { type Polls, tablesOf } from "./polls.ts";
+
+/** A statement or a transaction that is silent for this long is stuck. */
+const STUCK_MS = 2_000;
+/** Limit for a poll that waits until the job of another process has ended. */
+const TURN_MS = 500;
+/** Ends the name of a command with which a worker keeps the books of its queue. */
+const OF_QUEUE = " of the queue";
+
+type Action = "go" | "fail" | "cut";
+type Numbered = NonNullable<HandlerPoint["statement"]>;
+
+export interface Trap {
+  readonly at: HandlerPoint;
+  readonly isAfter: boolean;
+  /** The statement or the call waits for it. */
+  spring(process: Process): Promise<Action>;
+}
+
+interface Flight {
+  readonly process: Process;
+  readonly at: number;
+  /** Undefined: it is a poll. */
+  readonly statement: Numbered | undefined;
+}
+
+export class Gate implements Disposable {
+  /** What the service did since `reset`, without its polls. */
+  heard: HeardPoint[] = [];
+  /** Since `reset`: the longest pause that a step of late work has ended. */
+  longestPauseMs = 0;
+  readonly job = new JobPace();
+  /** No request has come yet. */
+  isUnasked = false;
+  /** How often a worker has begun to wait in a store for a job. */
+  waitsForJobs = 0;
+  readonly readTables = new Set<string>();
+  readonly #polls: Polls;
+  /** The workers of a queue. They may begin a job before its request has a response. */
+  readonly #consumers: Set<Process>;
+  readonly #stop: () => void;
+  readonly #flights = new Map<HeldSession | SeenCall, Flight>();
+  readonly #writes = new OpenWrites();
+  /** The open transactions that have changed or locked something. */
+  readonly #locking = new Set<HeldSession>();
+  readonly #counts = new Map<string, number>();
+  #trap: Trap | undefined;
+  #held: HeldSession | SeenCall | undefined;
+  #pause: { readonly over: Promise<unknown>; isForAll: boolean } | undefined;
+  #requests = 0;
+  #activeAt = performance.now();
+
+  constructor({ storeProxies, workers, dependencies, broker }: RunningTarget, polls: Polls) {
+    this.#consumers = new Set(broker ? workers?.all.map(({ name }) => name) : []);
+    this.#polls = polls;
+    const beside = (workers?.all ?? []).flatMap(({ name, proxy }) => (proxy ? { name, proxy } : []));
+    const processOf = ({ replica }: Passing): Process => beside[replica - storeProxies.length]?.name ?? replica;
+    const stop = new StatementWatch([...storeProxies, ...beside.map(({ proxy }) => proxy)], {
+      ownerOf: () => null,
+      likelyOwnerOf: () => null,
+      holdsBackground: true,
+      decide: async (passing, _, result): Promise<Decision> => {
+        const action = await (result
+          ? this.#afterStatement(passing, result)
+          : this.#beforeStatement(passing, processOf(passing)));
+        return action === "fail" ? "refuse" : action;
+      },
+      failed: ({ step }) => {
+        if (this.#flights.get(step.session)?.statement) this.touch();
+        this.#flights.delete(step.session);
+        this.#writes.noteFailure(step.session);
+      },
+    }).begin();
+    if (dependencies) dependencies.faults.decide = (call, position) => this.#atCall(call, position);
+    this.#stop = () => {
+      stop();
+      if (dependencies) dependencies.faults.decide = undefined;
+    };
+  }
+
+  /** Such a queue retries its jobs by timers in the memory of a worker. */
+  get hasQueue(): boolean {
+    return this.waitsForJobs > 0;
+  }
+
+  get silentMs(): number {
+    return performance.now() - this.#activeAt;
+  }
+
+  /** The sessions whose statement is at the store. */
+  get sessionsAtWork(): readonly HeldSession[] {
+    return [...this.#flights.keys()].flatMap((one) => ("pid" in one && one !== this.#held ? one : []));
+  }
+
+  /** What a trap holds does not count. */
+  isQuiet(quietMs: number): boolean {
+    for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
+    for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
+    const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#locking)];
+    const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.job.quietMs;
+    return this.silentMs >= Math.max(quietMs, leastMs);
+  }
+
+  touch(): void {
+    this.#activeAt = performance.now();
+  }
+
+  reset(): void {
+    this.heard = [];
+    this.longestPauseMs = 0;
+    this.job.worker = undefined;
+    this.#counts.clear();
+    this.#polls.disturb();
+  }
+
+  /** Points are counted from now on. The returned function takes the trap away. */
+  arm(trap: Trap): () => void {
+    this.#counts.clear();
+    this.#trap = trap;
+    return () => {
+      this.#trap = undefined;
+    };
+  }
+
+  /** For a request or a start. What the service sends meanwhile is no late work and no new poll. */
+  async asking<Value>(work: () => Promise<Value>): Promise<Value> {
+    this.#requests += 1;
+    try {
+      return await work();
+    } finally {
+      this.#requests -= 1;
+      this.#polls.disturb();
+      this.touch();
+    }
+  }
+
+  /** Lets the running jobs end and no new one begin. Then all statements wait for `work`. */
+  async paused<Value>(quietMs: number, work: () => Promise<Value>): Promise<Value> {
+    const done = until(() => this.isQuiet(quietMs), 2 * STUCK_MS + quietMs).then(() => {
+      pause.isForAll = true;
+      return work();
+    });
+    const pause = { over: Promise.allSettled([done]), isForAll: false };
+    this.#pause = pause;
+    return done.finally(() => {
+      this.#pause = undefined;
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop();
+  }
+
+  async #beforeStatement(passing: Passing, process: Process): Promise<Action> {
+    const { session, statement } = passing.step;
+    if (statement.waitsInStore) {
+      this.waitsForJobs += 1;
+      if (typeof process === "string") this.#consumers.add(process);
+      return "go";
+    }
+    const isPoll = this.#polls.has(pollNameOf(passing));
+    const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
+    // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
+    const turnEnd = performance.now() + TURN_MS;
+    while (mayWait) {
+      if (this.#pause && (isPoll || this.#pause.isForAll)) await this.#pause.over;
+      else if (!isPoll || this.#isTurnOf(process) || performance.now() > turnEnd) break;
+      await until(() => this.#isTurnOf(process), TURN_MS);
+    }
+    // The key in a command differs from one play to the next.
+    const name = statement.namesKeys ? statement.text.replace(/(sha)? .*/s, "") : passing.name;
+    const isOfQueue =
+      this.#consumers.has(process) && statement.namesKeys && namesQueue([...statement.reads, ...statement.writes]);
+    return this.#begin(session, process, isPoll ? undefined : isOfQueue ? name + OF_QUEUE : name);
+  }
+
+  #isTurnOf(process: Process): boolean {
+    if (this.#held !== undefined) return true;
+    const isPolling = [...this.#flights.values()].some((one) => one.process !== process && !one.statement);
+    return !isPolling && ((this.job.worker ?? process) === process || this.isQuiet(0));
+  }
+
+  async #afterStatement(passing: Passing, result: StepResult): Promise<Action> {
+    const { session, statement } = passing.step;
+    const flight = this.#flights.get(session);
+    if (flight === undefined) return "go";
+    const name = pollNameOf(passing);
+    const written = placeWrittenBy(passing, result);
+    if (this.#requests > 0 || this.#held) this.#polls.disturb();
+    this.#polls.note(name, statement, { ...flight, result: result.result, isUnasked: this.isUnasked && !written });
+    if (this.#requests === 0 && rowsIn(result.result) === 0) this.#polls.noteFruitless(name, statement);
+    if (!this.#polls.isIdle(name, result.result) || this.#writes.has(session)) {
+      if (!flight.statement && rowsIn(result.result) !== 0) this.job.worker = flight.process;
+      this.#noteStep(flight, name);
+      const point = this.#writes.pointOf(passing, flight.statement?.name ?? name, written);
+      if (statement.locks && session.isInTransaction) this.#locking.add(session);
+      if (written && !this.isUnasked) this.#polls.disturb();
+      // A restarted worker has a new heartbeat, which is no known poll. The jobs of its queue have their own wait.
+      if (point?.commits && !flight.statement?.name.endsWith(OF_QUEUE)) this.#polls.wrote(point.commits);
+      if (point) this.#hear(flight, point);
+    }
+    if (!session.isInTransaction) this.#locking.delete(session);
+    if (!statement.text.startsWith("insert")) for (const table of tablesOf(statement)) this.readTables.add(table);
+    return this.#pass(session, flight, true);
+  }
+
+  async #atCall(call: SeenCall, position: Position): Promise<Passage> {
+    const [flight, place, isEffect] = [this.#flights.get(call), siteOf(call), call.noun !== null];
+    if (position === "before" || flight === undefined)
+      return (await this.#begin(call, call.worker ?? call.replica ?? 0, place)) === "go" ? "go" : "fail";
+    this.#polls.disturb();
+    this.#noteStep(flight, place);
+    this.#hear(flight, { at: { kind: isEffect ? "call" : "lookup", place }, tables: [], isDurable: isEffect });
+    return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
+  }
+
+  #begin(source: HeldSession | SeenCall, process: Process, name: string | undefined): Promise<Action> {
+    const statement = name === undefined ? undefined : { name, nth: (this.#counts.get(name) ?? 0) + 1 };
+    if (statement) {
+      this.#counts.set(statement.name, statement.nth);
+      if (this.#requests === 0) this.longestPauseMs = Math.max(this.longestPauseMs, this.silentMs);
+      this.touch();
+    }
+    const flight = { process, at: performance.now(), statement };
+    this.#flights.set(source, flight);
+    return this.#pass(source, flight, false);
+  }
+
+  async #pass(source: HeldSession | SeenCall, { statement, process }: Flight, isAfter: boolean): Promise<Action> {
+    const trap = this.#trap;
+    const due = trap?.isAfter === isAfter ? trap.at.statement : undefined;
+    let action: Action = "go";
+    if (trap && due && due.name === statement?.name && due.nth === statement.nth) {
+      this.#trap = undefined;
+      this.#held = source;
+      action = await (trap.at.isLate ? this.job.heldDuring(() => trap.spring(process)) : trap.spring(process));
+      this.#held = undefined;
+      this.#polls.disturb();
+      this.touch();
+    }
+    if (isAfter || action !== "go") this.#flights.delete(source);
+    return action;
+  }
+
+  #noteStep({ process, statement }: Flight, name: string): void {
+    this.job.noteStep(process, name, this.#requests > 0 && statement !== undefined);
+    this.touch();
+  }
+
+  #hear({ statement, process }: Flight, point: HeardPoint): void {
+    if (statement === undefined) return;
+    const isLate = this.#requests === 0 || this.job.worker !== undefined || this.#consumers.has(process);
+    // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
+    if (statement.name.endsWith(OF_QUEUE) && !this.heard.some(({ at }) => at.isLate)) return;
+    const { kind, place } = point.at;
+    const alike = this.heard.filter(
+      ({ at }) => at.kind === kind && at.place === place && Boolean(at.isLate) === isLate,
+    );
+    this.heard.push({ ...point, at: { ...point.at, statement, nth: alike.length + 1, ...(isLate && { isLate }) } });
+  }
+}
+
+function pollNameOf({ name, step: { statement } }: Passing): string {
+  return statement.namesKeys ? statement.text : name;
+}

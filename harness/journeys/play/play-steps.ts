@@ -1,0 +1,207 @@
+/** Takes the steps of a trial on a checkpoint. The gate places each hold and each fault. */
+
+import { until } from "../../environment/until.ts";
+import type { FaultStep } from "../../model/run/fault.ts";
+import type { HandlerFault, HandlerPoint, ObjectStep } from "../../model/run/trial-plan.ts";
+import type { Arm } from "../../runner/faults/placed-fault.ts";
+import { underFault } from "../../runner/trials/handler-fault.ts";
+import type { HeardPoint } from "../trials/plans/route-plans.ts";
+import type { Trap } from "./gate.ts";
+import type { Process } from "./job-pace.ts";
+import type { Play } from "./play.ts";
+import { ANY_TABLE } from "./polls.ts";
+import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
+
+/** Limits for a hold. The held request must not run into a timeout of its own. */
+const HOLD_MS = { least: 250, most: 1_300 };
+/** A response that does not wait for the point of a kill gets out in this time. */
+const BEFORE_KILL_MS = 30;
+/** On a busy machine, late work may come this much later than usual. */
+const LATE_MS = 300;
+
+type StepOf<Kind> = Extract<ObjectStep, { do: Kind }>;
+
+/** `pollMsMax`: which polls run between two steps. False: a point was not reached. */
+export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean> {
+  const { target, quietMs } = play.setting;
+  const { steps, kind } = play.trial.plan;
+  for (const [index, step] of steps.entries()) {
+    if (index > 0) await target.settle(quietMs, pollMsMax);
+    // A repeat goes to another replica, which has nothing of the first request in its memory.
+    if (step.do === "deliver") await play.send(step.members, kind === "repeat" ? index : 0, step);
+    else if (step.do === "overtake" ? !(await overtake(play, step)) : step.do !== "fail" || !(await failAt(play, step)))
+      return false;
+  }
+  return true;
+}
+
+async function overtake(
+  play: Play,
+  { members: [held = "", other], at, isAfter, pauseMs, untilPassed }: StepOf<"overtake">,
+): Promise<boolean> {
+  const rival = new Rival(play, other);
+  const spring = async (process: Process): Promise<"go"> => {
+    if (pauseMs !== undefined) {
+      await play.ageTo(pauseMs, false);
+      play.end.hasExpired = true;
+    }
+    // Between a reply and the next statement only the memory of that process can change.
+    await rival.run(isAfter ? Number(process) || 0 : 1, untilPassed && at);
+    return "go";
+  };
+  const trap = new SetTrap(play, { at, isAfter: isAfter ?? false, spring });
+  try {
+    await play.send([held], 0);
+    return await trap.untilSprung();
+  } finally {
+    trap.disarm();
+    await rival.ended;
+  }
+}
+
+/** False: the point was not reached. */
+export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
+  const { tools, target } = play.setting;
+  const { trial } = play;
+  const { id, at, isAfter = id === "reply-lost" } = fault;
+  const names = trial.namesOf(play.memberOf(member));
+  const send = () => play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate });
+  if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
+  const step = faultStepOf(fault, names.operation);
+  if (id === "response-lost") return tools.faults.around(step, names, send);
+  const rival = new Rival(play, member);
+  let trap: SetTrap | undefined;
+  let isReached = false;
+  let hit: Process = 0;
+  let effectsBefore: number | undefined;
+  const effects = (): number => target.gate.heard.filter(({ isDurable }) => isDurable).length;
+  const arm: Arm = (strike) => {
+    const spring: Trap["spring"] = async (process) => {
+      hit = process;
+      effectsBefore = effects();
+      if (hasDuplicate) await rival.run(1);
+      if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
+      const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
+      await strikeAt(process, words, strike);
+      return id === "kill" || id === "reply-lost" ? "cut" : "fail";
+    };
+    trap = new SetTrap(play, { at, isAfter, spring });
+    return trap.disarm;
+  };
+  const work = async (): Promise<void> => {
+    await send();
+    isReached = (await trap?.untilSprung()) ?? false;
+    await rival.ended;
+    if (!hasDuplicate && play.open.length > 0 && effects() === effectsBefore) play.stoppedAfter = effectsBefore;
+    if (id === "kill") await target.beforeStart();
+  };
+  // What a process sends when it starts again is no poll.
+  await target.gate.asking(() => tools.faults.around(step, names, work, arm));
+  if (id === "kill") await target.afterStart();
+  if (isReached && fault.thenKills) {
+    await target.settle(BEFORE_KILL_MS);
+    let killed: Promise<unknown> = Promise.resolve();
+    const kill: Arm = (strike) => {
+      killed = strikeAt(hit, `after ${at.place} had failed`, strike);
+      return () => undefined;
+    };
+    const untilStart = () => killed.then(() => target.beforeStart());
+    await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
+    await target.afterStart();
+  }
+  // A job that was cut short is due again.
+  if (at.isLate) target.polls.wrote([ANY_TABLE]);
+  return isReached;
+}
+
+function strikeAt(process: Process, words: string, strike: Parameters<Arm>[0]): Promise<unknown> {
+  return typeof process === "number" ? strike(process, words) : strike(null, words, process);
+}
+
+function faultStepOf({ id, at }: HandlerFault, operation: string): FaultStep {
+  if (id === "response-lost") return { fault: "reset-after-execution", link: "client", replica: 0 };
+  if (id === "kill") return { fault: at.isLate ? "kill-worker" : "kill-replica" };
+  // The gate fails the call, so the mock needs no behaviour.
+  if (at.kind === "call" || at.kind === "lookup")
+    return { fault: "processor", operation, behaviours: [], call: at.place };
+  return id === "reply-lost" ? { fault: "reply-lost" } : { fault: "write-refused" };
+}
+
+class SetTrap {
+  readonly disarm: () => void;
+  readonly #play: Play;
+  readonly #at: HandlerPoint;
+  #sprung: Promise<unknown> | undefined;
+
+  constructor(play: Play, trap: Trap) {
+    this.#play = play;
+    this.#at = trap.at;
+    const spring: Trap["spring"] = (process) => {
+      if (trap.at.isLate) play.end.isInJob = true;
+      const action = trap.spring(process);
+      this.#sprung = action;
+      // `untilSprung` throws its error.
+      return action.catch(() => "go");
+    };
+    this.disarm = play.setting.target.gate.arm({ ...trap, spring });
+  }
+
+  /** Call it after the response. False: the work has ended without the point. */
+  async untilSprung(): Promise<boolean> {
+    const { target, quietMs } = this.#play.setting;
+    const isOver = () =>
+      this.#at.isLate ? target.isSettled(quietMs + LATE_MS, POLL_MS_MAX) : target.isSettled(quietMs);
+    await until(() => this.#sprung !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
+    this.disarm();
+    return (await this.#sprung) !== undefined;
+  }
+}
+
+/** What runs while a handler is held: another request, or else the next poll. */
+class Rival {
+  ended: Promise<unknown> | undefined;
+  readonly #play: Play;
+  readonly #member: string | undefined;
+
+  constructor(play: Play, member: string | undefined) {
+    this.#play = play;
+    this.#member = member;
+  }
+
+  /** Resolves when its work has ended, waits for a lock, or has passed the `goal`. */
+  async run(replica: number, goal?: HandlerPoint): Promise<void> {
+    const [play, member] = [this.#play, this.#member];
+    const { target, quietMs } = play.setting;
+    let isDone = member === undefined;
+    const { length } = target.gate.heard;
+    // A request that has committed something may have a job of its own, which must meet the held one.
+    const needsPolls = (): boolean =>
+      member === undefined ||
+      (play.end.isInJob === true && target.gate.heard.slice(length).some((one) => one.isDurable));
+    if (member === undefined) target.polls.wrote([ANY_TABLE]);
+    else {
+      this.ended = play.send([member], replica).finally(() => {
+        isDone = true;
+      });
+      // The step awaits it again, and gets its error.
+      this.ended.catch(() => undefined);
+    }
+    const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
+    const isAtGoal = ({ at }: HeardPoint): boolean => at.statement?.name === goal?.statement?.name;
+    const isOver = async (): Promise<boolean> => {
+      if (goal !== undefined && target.gate.heard.slice(length).some(isAtGoal)) return true;
+      if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
+      play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
+      // Not every store tells its lock waits, and a lock may be in the process.
+      return play.wasBlocked || (!isDone && target.gate.silentMs > HOLD_MS.least + tookMs);
+    };
+    await until(
+      isOver,
+      Math.max(
+        member === undefined || play.end.isInJob || quietMs > QUIET_MS ? HOLD_MS.most : 2 * HOLD_MS.least,
+        4 * tookMs,
+      ),
+    );
+    if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * Learns which statements a service sends by itself: those that come again with the same result although nothing has
+ * happened. Work has ended when each poll has looked at what was written, so no wait needs a guess.
+ */
+import type { Statement } from "../../store-proxy/statement.ts";
+
+/** A loop in a job repeats a statement sooner. */
+const PERIOD_MS_MIN = 15;
+/** A poll that is this much later than usual has stopped. */
+const LATE = { times: 2, ms: 300 };
+/** A poll that has not come for this long after a restart has named the process which has ended. */
+const GONE = { times: 5, ms: 3_000 };
+const GAPS_KEPT = 12;
+/** Stands for a write whose tables are not known. */
+export const ANY_TABLE = "*";
+
+interface Sighting {
+  readonly at: number;
+  readonly result: string;
+  readonly epoch: number;
+}
+
+interface Poll {
+  readonly tables: readonly string[];
+  /** What it gets when there is no work. */
+  readonly idleResults: Set<string>;
+  /** Infinity: no process has sent it twice yet. */
+  periodMs: number;
+  gapsMs: readonly number[];
+  sentAt: number;
+}
+
+export class Polls {
+  readonly #polls = new Map<string, Poll>();
+  /** The polls that have found work. */
+  readonly #fruitful = new Set<Poll>();
+  /** By statement, and then by process. */
+  readonly #last = new Map<string, Map<unknown, Sighting>>();
+  readonly #writtenAt = new Map<string, number>();
+  /** By statement: the tables of those that came without a request and found nothing, as an idle sweep does. */
+  readonly #fruitless = new Map<string, readonly string[]>();
+  #epoch = 0;
+  #startedAt = -Infinity;
+
+  get size(): number {
+    return this.#polls.size;
+  }
+
+  get hasUnknownPeriod(): boolean {
+    return [...this.#polls.values()].some(({ periodMs }) => periodMs === Infinity);
+  }
+
+  /** The longest period of a poll that has found work so far, with room for a late one. */
+  get jobPeriodMs(): number {
+    return LATE.times * Math.max(0, ...[...this.#fruitful].map(({ periodMs }) => periodMs));
+  }
+
+  has(name: string): boolean {
+    return this.#polls.has(name);
+  }
+
+  reads(table: string): boolean {
+    return [...this.#polls.values()].some(({ tables }) => tables.includes(table));
+  }
+
+  isIdle(name: string, result: string): boolean {
+    return this.#polls.get(name)?.idleResults.has(result) ?? false;
+  }
+
+  /** Something has happened that can explain the next statements. */
+  disturb(): void {
+    this.#epoch += 1;
+  }
+
+  wrote(tables: readonly string[]): void {
+    for (const table of tables) this.#writtenAt.set(table, performance.now());
+  }
+
+  /** A process has started again, so each poll may come back. */
+  noteStart(at = performance.now()): void {
+    this.#startedAt = at;
+  }
+
+  forgetWrites(): void {
+    this.#writtenAt.clear();
+  }
+
+  /** `isUnasked`: no request has come yet, so one sighting is enough. */
+  note(
+    name: string,
+    statement: Statement,
+    seen: { process: unknown; at: number; result: string; isUnasked: boolean },
+  ): void {
+    const { process, at, result, isUnasked } = seen;
+    const byProcess = this.#last.get(name) ?? new Map<unknown, Sighting>();
+    const last = byProcess.get(process);
+    this.#last.set(name, byProcess.set(process, { at, result, epoch: this.#epoch }));
+    const gapMs = last?.result === result ? at - last.at : 0;
+    const isIdle = isUnasked || (gapMs >= PERIOD_MS_MIN && last?.epoch === this.#epoch);
+    if (isIdle && !this.has(name))
+      this.#polls.set(name, {
+        // A heartbeat finds no work, so no play waits for it.
+        tables: /^(publish|ping)\b/.test(statement.text) ? [] : tablesOf(statement),
+        idleResults: new Set(),
+        periodMs: Infinity,
+        gapsMs: [],
+        sentAt: at,
+      });
+    const poll = this.#polls.get(name);
+    if (poll === undefined) return;
+    if (isIdle) poll.idleResults.add(result);
+    else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
+    poll.sentAt = Math.max(poll.sentAt, at);
+    if (gapMs < PERIOD_MS_MIN || !poll.idleResults.has(result)) return;
+    poll.gapsMs = [...poll.gapsMs, gapMs].slice(-GAPS_KEPT);
+    // A restore or a busy machine delays one poll, so that one gap is too long and the next too short.
+    poll.periodMs = poll.gapsMs.toSorted((one, other) => other - one)[Math.floor(poll.gapsMs.length / 3)] ?? gapMs;
+  }
+
+  noteFruitless(name: string, statement: Statement): void {
+    this.#fruitless.set(name, tablesOf(statement));
+  }
+
+  /** The statements on this table that may be sweeps, and that came too seldom to count as polls. */
+  rareOn(table: string): readonly string[] {
+    return [...this.#fruitless].flatMap(([name, tables]) => (tables.includes(table) && !this.has(name) ? name : []));
+  }
+
+  /** A poll of at most this period has not looked at the last writes yet. */
+  isAnyDue(periodMsMax: number): boolean {
+    return [...this.#polls.values()].some((poll) => {
+      const writtenAt = this.#lastWriteFor(poll);
+      const isExpected = performance.now() < writtenAt + LATE.times * poll.periodMs + LATE.ms;
+      const isGone =
+        poll.sentAt < this.#startedAt && writtenAt - this.#startedAt > GONE.times * poll.periodMs + GONE.ms;
+      return poll.periodMs <= periodMsMax && poll.sentAt < writtenAt && isExpected && !isGone;
+    });
+  }
+
+  /** A poll that names one of these tables, and that has not looked at the last writes. */
+  overdueAt(tables: readonly string[], periodMsMin: number): string | undefined {
+    const isOverdue = (poll: Poll): boolean =>
+      poll.periodMs > periodMsMin &&
+      poll.tables.some((one) => tables.includes(one)) &&
+      poll.sentAt < this.#lastWriteFor(poll);
+    return [...this.#polls].find(([, poll]) => isOverdue(poll))?.[0];
+  }
+
+  #lastWriteFor({ tables }: Poll): number {
+    const names = tables.includes(ANY_TABLE) ? [...this.#writtenAt.keys()] : tables.flatMap((one) => [one, ANY_TABLE]);
+    return Math.max(...names.map((name) => this.#writtenAt.get(name) ?? -Infinity));
+  }
+}
+
+export function tablesOf({ reads, writes, namesKeys, touchesAll }: Statement): readonly string[] {
+  return namesKeys ? [ANY_TABLE] : [...writes, ...reads, ...(touchesAll ? [ANY_TABLE] : [])];
+}

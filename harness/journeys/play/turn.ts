@@ -1,0 +1,37 @@
+/** Lets a route step aside between two trials of a phase. When the phase comes again, no trial is played twice. */
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+
+class TurnOver extends Error {}
+
+export class Turn<Result> {
+  #endsAt = Infinity;
+  /** Of the turn that was cut short, and of this one. */
+  #earlier = new Map<string, Result>();
+  #results = new Map<string, Result>();
+
+  /** False: the time was over before `work` had ended. */
+  async take(mostMs: number, work: () => Promise<unknown>): Promise<boolean> {
+    this.#endsAt = performance.now() + mostMs;
+    this.#results = new Map();
+    try {
+      await work();
+      this.#earlier = new Map();
+      return true;
+    } catch (error) {
+      if (!(error instanceof TurnOver)) throw error;
+      this.#earlier = this.#results;
+      return false;
+    } finally {
+      this.#endsAt = Infinity;
+    }
+  }
+
+  async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
+    const id = JSON.stringify(plan);
+    if (this.#earlier.has(id)) return this.#earlier.get(id) as Result;
+    if (performance.now() > this.#endsAt) throw new TurnOver();
+    const result = await work();
+    if (this.#endsAt !== Infinity) this.#results.set(id, result);
+    return result;
+  }
+}

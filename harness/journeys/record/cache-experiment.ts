@@ -1,0 +1,94 @@
+/** Finds the caches of a journey. A cache is a place whose removal leaves a clean play unchanged, and which a request fills again. */
+import { grouped } from "../../core/grouped.ts";
+import { differencesBetween, isNumeric, type StateChange } from "../../model/run/state-changes.ts";
+import type { TableState } from "../../model/run/store-state.ts";
+import { withoutIds } from "../../model/target/operation.ts";
+import type { TrialTools } from "../../runner/trials/trial.ts";
+import { type Checkpoint, tablesIn } from "../play/checkpoint.ts";
+import { CleanPlays } from "../play/clean-plays.ts";
+import { POLL_MS_MAX, type RestorableTarget } from "../play/restorable-target.ts";
+import { sequenceTrial } from "../trials/plans/route-plans.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+
+const PLACES_MAX = 12;
+/** So many requests after the one that has filled the place are played without it too. */
+const LATER_MAX = 3;
+/** A cache is often filled after the response. */
+const LATE_MS = 40;
+const LONG_AGO = "2001-01-01T00:00:00.000Z";
+
+type Result = "filled" | "unchanged" | "changed";
+
+/** It tries the keys that expire, and the tables to which a GET adds a row. `others`: places that are no caches. */
+export async function cachesIn(
+  tools: TrialTools,
+  target: RestorableTarget,
+  all: readonly JourneyRequest[],
+  others: readonly string[],
+): Promise<readonly string[]> {
+  const usable = all.filter(({ answer, outcome }) => answer !== "untested" && outcome?.kind === "responded");
+  const fillings = usable.flatMap((one) =>
+    one.changes.flatMap(({ kind, place, expires }) =>
+      kind === "insert" && (expires || one.request.method === "GET") && !others.includes(place) ? { place, one } : [],
+    ),
+  );
+  const caches: string[] = [];
+  for (const [place, [{ one: filler }]] of [...grouped(fillings, ({ place }) => place)].slice(0, PLACES_MAX)) {
+    const later = usable.slice(usable.indexOf(filler) + 1).slice(0, LATER_MAX);
+    const results: Result[] = [];
+    for (const one of [filler, ...later]) {
+      const plays = new CleanPlays(tools, target, one, one === filler ? one.settled : one.before);
+      if (results.includes("changed")) break;
+      const result = await playWithout(plays, one, place, 0);
+      // A poll may have found the job of only one of the two plays.
+      const mayBeEarly = result === "changed" && target.polls.size > 0;
+      results.push(mayBeEarly ? await playWithout(plays, one, place, POLL_MS_MAX) : result);
+    }
+    if (results.includes("filled") && !results.includes("changed")) caches.push(place);
+  }
+  return caches;
+}
+
+async function playWithout(plays: CleanPlays, request: JourneyRequest, place: string, pollMs: number): Promise<Result> {
+  const { target, checkpoints } = plays;
+  const start = checkpoints.get(undefined) ?? request.before;
+  checkpoints.set(place, without(start, place));
+  const playFrom = async (story: { story?: string }) => {
+    const play = await plays.begin(sequenceTrial("clean", [request.name], story));
+    const [response] = await play.send([request.name], 0);
+    await target.settle(LATE_MS, pollMs);
+    const [end, [outcome]] = [await target.checkpoint(), play.outcomes];
+    const body = outcome?.kind === "responded" ? withoutIds(outcome.body.text) : "";
+    return { base: play.base, end, status: response?.status, body, changes: target.changes(play.base, end) };
+  };
+  const [usual, emptied] = [await playFrom({}), await playFrom({ story: place })];
+  const isSteady = usual.body === withoutIds(request.response.body.text);
+  const hasSameResponse = usual.status === emptied.status && (!isSteady || usual.body === emptied.body);
+  const hasSameEffects = differencesBetween(emptied.changes, usual.changes, target.varying).every(
+    (one) => one.change.place === place || (one.side === "other" && one.found?.startsWith("[")),
+  );
+  // A counter begins again, where a cache gets its old value.
+  const hasOtherNumber = target
+    .changes(usual.end, emptied.end)
+    .some((one) => one.place === place && Object.values(one.was ?? {}).some(isNumeric));
+  const isRemoved = !tablesIn(emptied.base).get(place)?.rows.size;
+  if (!isRemoved || !hasSameResponse || !hasSameEffects || hasOtherNumber) return "changed";
+  const fills = (changes: readonly StateChange[]) =>
+    changes.some((one) => one.place === place && one.kind === "insert");
+  return fills(emptied.changes) && !fills(usual.changes) ? "filled" : "unchanged";
+}
+
+function without({ atMs, states }: Checkpoint, place: string): Checkpoint {
+  const emptied = (table: TableState): TableState => {
+    // Redis deletes a key whose time has passed.
+    const expired = [...table.rows].flatMap(([id, row]) =>
+      row["expires"] && row["key"] ? [[id, { ...row, expires: LONG_AGO }] as const] : [],
+    );
+    return { ...table, rows: new Map(expired) };
+  };
+  const edited = states.map((state) => {
+    const table = state.tables.get(place);
+    return table ? { ...state, tables: new Map(state.tables).set(place, emptied(table)) } : state;
+  });
+  return { atMs, states: edited };
+}

@@ -1,0 +1,84 @@
+/**
+ * Finds the requests of a recording that write or call, by a clean play of each that may have. It goes backwards: a
+ * change that a request does not make again is the late work of an earlier one.
+ */
+
+import type { TrialTools } from "../../runner/trials/trial.ts";
+import type { Checkpoint } from "../play/checkpoint.ts";
+import { CleanPlays } from "../play/clean-plays.ts";
+import { playFirst, type Recording } from "../play/first-plays.ts";
+import type { RestorableTarget, RestoreOptions } from "../play/restorable-target.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+
+/** A clean play waits this much longer than the recording took, but not for ever. */
+const LATE_MS = { more: 600, most: 30_000 };
+
+export interface Writer {
+  readonly request: JourneyRequest;
+  readonly plays: CleanPlays;
+  /** Why its clean play does not equal the recording. */
+  readonly problem?: string;
+  /** No clean play of it had a success. */
+  readonly isRefused?: boolean;
+}
+
+/** In the order of the journey. Of the requests that take one way, the first stands for all. */
+export async function findWriters(
+  tools: TrialTools,
+  target: RestorableTarget,
+  requests: readonly JourneyRequest[],
+  isWanted: (request: JourneyRequest) => boolean,
+): Promise<readonly Writer[]> {
+  const found: Writer[] = [];
+  /** The last change that no request has made again so far, and the requests during which such changes came. */
+  let open: { readonly end: Checkpoint; readonly suspects: Writer[] } | undefined;
+  for (const [index, request] of [...requests.entries()].reverse()) {
+    const { before, after, changes, shape, answer } = request;
+    const hasLateChange = !target.isEqual(target.changes(before, after), changes);
+    if (hasLateChange) open ??= { end: after, suspects: [] };
+    const isUsual = requests.slice(0, index).some((one) => one.shape === shape);
+    if (changes.length === 0 ? !open || requests[index - 1]?.shape === shape : !open && (isUsual || !isWanted(request)))
+      continue;
+    if (answer === "untested") {
+      found.push({
+        request,
+        plays: new CleanPlays(tools, target, request, before),
+        problem: "the target file leaves it out",
+      });
+      if (changes.length > 0) open = undefined;
+      continue;
+    }
+    const { writer, first } = await playWriter(tools, target, request, {}, open?.end);
+    if (first.result === "writes-nothing" || (first.result === "differs" && changes.length === 0)) {
+      open ??= { end: after, suspects: [] };
+      if (changes.length > 0) open.suspects.push(writer);
+      continue;
+    }
+    if (first.result !== "equal" || !first.isWhole) found.push(...(open?.suspects ?? []));
+    found.push(writer);
+    open = undefined;
+  }
+  return [...found, ...(open?.suspects ?? [])].reverse().filter(({ request }) => isWanted(request));
+}
+
+export async function playWriter(
+  tools: TrialTools,
+  target: RestorableTarget,
+  request: JourneyRequest,
+  restoring: RestoreOptions,
+  end = request.settled,
+) {
+  const { before, responded, settled } = request;
+  const recording: Recording = {
+    ends: [responded, settled, end].map((one) => target.changes(before, one)),
+    lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
+  };
+  const plays = new CleanPlays(tools, target, request, before);
+  plays.restoring = restoring;
+  const shifted = await playFirst(plays, recording);
+  if (shifted.result === "differs") plays.restoring = { ...restoring, keepsTimes: true };
+  const first = shifted.result === "differs" ? await playFirst(plays, recording) : shifted;
+  const isRefused = [shifted, first].every((one) => one.result !== "equal" && one.isRefused);
+  const writer: Writer = { request, plays, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
+  return { writer, first };
+}

@@ -1,0 +1,67 @@
+/** The requests of a recording, each with a name that it has in every run. */
+import type { StateChange } from "../../model/run/state-changes.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
+import type { Responded } from "../../model/target/operation.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { Checkpoint } from "../play/checkpoint.ts";
+import type { FixedRequest } from "../play/play.ts";
+import type { RestorableTarget } from "../play/restorable-target.ts";
+import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
+import type { Exchanged, RecordedTest } from "./record-test.ts";
+import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
+
+/** No response equals it, so a clean play of such a request is read as any client would. */
+const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
+
+export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
+  /** Its route in earlier releases, which a snapshot may still have. It may hold a token of letters, so never show it. */
+  readonly formerRoute: string;
+  /** The same without that token. */
+  readonly formerName: string;
+  readonly answer: RouteAnswer | undefined;
+  /** The checkpoint before the next request. */
+  readonly after: Checkpoint;
+  /** From `before` to `settled`. */
+  readonly changes: readonly StateChange[];
+  /** Equal for requests that take the same way through the same route. */
+  readonly shape: string;
+}
+
+export function requestsOf(
+  { exchanges, end }: RecordedTest,
+  journey: JourneyFile,
+  target: RestorableTarget,
+  prefix: string,
+  contract?: Contract,
+): readonly JourneyRequest[] {
+  const counts = new Map<string, number>();
+  const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
+  return exchanges.map((one, index) => {
+    const route = routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
+    const formerRoute = withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
+    const count = (counts.get(route) ?? 0) + 1;
+    counts.set(route, count);
+    const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
+    const evidence = onceEvidenceOf(one, route, contract);
+    const onceBy = answer === "allowed" ? undefined : (evidence.onceBy ?? (answer === "once" ? "owner" : undefined));
+    const all = target.changes(one.before, one.settled);
+    const changes = all.filter((change) => !target.isEqual([change], []));
+    const writes = changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`);
+    const response = one.outcome?.kind === "responded" ? one.outcome : NO_RESPONSE;
+    return {
+      ...one,
+      ...evidence,
+      name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
+      route,
+      formerRoute,
+      formerName: routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
+      answer,
+      onceBy,
+      response,
+      after: exchanges[index + 1]?.before ?? end,
+      changes,
+      shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),
+    };
+  });
+}

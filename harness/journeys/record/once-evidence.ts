@@ -1,0 +1,87 @@
+/**
+ * Does a request promise to take effect once? The names of its headers and fields decide that. A wrong guess loses
+ * no request, and `routes` in the target file corrects it.
+ */
+import { fieldIn } from "../../core/field.ts";
+import type { OnceBy } from "../../model/run/restored.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
+import { snakeCased } from "../../model/target/secret-names.ts";
+import { holds } from "../play/checkpoint.ts";
+import { RANDOM_ID } from "../play/row-cells.ts";
+import { bodyTextOf, fieldsOf } from "./exact-request.ts";
+import type { Exchanged } from "./record-test.ts";
+
+const KEY = /idempoten|dedup|repeatability.request/;
+const KEY_FIELD = /(^|_)(request|operation|op|mutation|message|submission|command|client_[a-z]+)_(id|key|token|uuid)$/;
+const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery$/;
+const SIGNATURE = /signature|hmac|-sig$/;
+/** Elsewhere a signature in a field may be that of a link or a login. */
+const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
+const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|worker|relay|poll|sync|process)s?($|_)/;
+
+export interface OnceEvidence {
+  readonly onceBy: OnceBy | undefined;
+  readonly key: string | undefined;
+  /** A changed copy would be refused. */
+  readonly isSigned: boolean;
+  readonly isScheduled: boolean;
+}
+
+/** The key where a contract has it, unless that is the path. */
+export function keyAt(request: HttpRequest, { placement }: Contract["key"]): string | undefined {
+  if ("header" in placement) return request.headers[placement.header.toLowerCase()]?.replaceAll('"', "") || undefined;
+  if (!("body" in placement)) return undefined;
+  return (
+    fieldsOf(request).get(placement.body) || String(fieldIn(bodyTextOf(request), placement.body) ?? "") || undefined
+  );
+}
+
+/** The place that a contract names for its key needs no guess. */
+export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: Contract): OnceEvidence {
+  const guessed = guessedEvidence(exchanged, route);
+  const key = contract && keyAt(exchanged.request, contract.key);
+  if (contract === undefined || key === undefined || key === guessed.key) return guessed;
+  return { ...guessed, key, onceBy: "header" in contract.key.placement ? "header" : "field", isScheduled: false };
+}
+
+function guessedEvidence({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
+  const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
+  const header = (name: RegExp) =>
+    Object.entries(request.headers)
+      .find(([one]) => name.test(one))?.[1]
+      .replaceAll('"', "");
+  // A value that the stores have already names an object, and not this request.
+  const field = (name: RegExp) =>
+    fields.find(([one, value]) => name.test(one) && value && !holds(before, JSON.stringify(value)))?.[1];
+  const ifStored = (value: string | undefined) => (value && holds(settled, value) ? value : undefined);
+  const isSigned =
+    header(SIGNATURE) !== undefined ||
+    (SIGNED_ROUTE.test(route) && fields.some(([name]) => /^(sign|signature|hmac)$/.test(name)));
+  const hasType = fields.some(([name]) => /^(type|event|event_type|topic)$/.test(name));
+  const event =
+    header(EVENT_HEADER) ?? field(/^(event|delivery|notification)_id$/) ?? (hasType ? field(/^id$/) : undefined);
+  const isCreated = outcome?.kind === "responded" && outcome.status === 201;
+  const isAtHook =
+    /hook|callback|\bipn\b/i.test(route) &&
+    request.method === "POST" &&
+    !isCreated &&
+    !fields.some(([name]) => /^(target_|endpoint_)?url$/.test(name)) &&
+    !header(/^cookie$/) &&
+    fields.some(([name]) => /id$|reference/.test(name));
+  const inHeader = header(KEY);
+  const ofClient = ifStored(field(/^(client|local|temp)_(id|key|uuid)$/)?.match(RANDOM_ID)?.[0]);
+  const inField =
+    fields.find(([name, value]) => KEY.test(name) && value)?.[1] ??
+    field(KEY_FIELD) ??
+    ofClient ??
+    ifStored(header(/request-(id|key)$/));
+  const isEvent = isSigned || event !== undefined || isAtHook;
+  const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
+  const isScheduled =
+    !onceBy &&
+    !route.includes(":id") &&
+    SCHEDULED.test(snakeCased(route)) &&
+    (fields.length === 0 || /run|cron|internal/.test(route));
+  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
+}

@@ -1,0 +1,64 @@
+/** Finds the secrets in the paths of one recording. Its earlier messages and its stores show more than a path alone. */
+import { unescape as percentDecoded } from "node:querystring";
+import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
+import { hasText } from "../../model/run/row-search.ts";
+import { allSecretsIn, type HttpMessage } from "../../model/target/message-secrets.ts";
+import { MAY_TAKE_TOKEN, secretsInPath } from "../../model/target/path-secrets.ts";
+import { isPlainNumberName, isTokenField } from "../../model/target/secret-names.ts";
+import { keepShortSecret, keepToken } from "../../model/target/secrets.ts";
+import { SHORT_NUMBER, UNIQUE_DIGITS_MIN } from "../../model/target/short-secrets.ts";
+import { type Checkpoint, tablesIn } from "../play/checkpoint.ts";
+
+/** A password such as `admin` may also be a word of a route. */
+const WORD = /^[a-z-]{1,15}$/;
+/** A shorter cell may be equal to a word of a route by chance. */
+const STORED_CHARACTERS_MIN = 8;
+
+export class PathTokens {
+  readonly #known: Set<string>;
+  readonly #short = new Set<string>();
+
+  /** `secrets`: those of the target file and its environment. */
+  constructor(secrets: readonly string[]) {
+    this.#known = new Set(secrets.filter((one) => !WORD.test(one)));
+  }
+
+  learnFrom(message: HttpMessage): void {
+    const { long, short } = allSecretsIn(message);
+    for (const secret of long) if (!WORD.test(secret)) this.#known.add(secret);
+    for (const { digits } of short) this.#short.add(digits);
+    if (message.status === undefined) return;
+    const fields = bodyFields(message.body ?? "", "");
+    for (const pointer of fields.keys()) if (isTokenField(pointer)) this.#known.add(fieldText(fields, pointer) ?? "");
+  }
+
+  /** Returns the secret parts of the path. No output has them from now on. */
+  hideIn(path: string, state: Checkpoint): readonly string[] {
+    const parts = path.replace(/\?.*/s, "").split("/");
+    const byForm = secretsInPath(path).map(({ value }) => value);
+    return parts.filter((part, index) => {
+      const [value, after = ""] = [percentDecoded(part), parts[index - 1]];
+      const isKnown = this.#known.has(value) || isStoredToken(value, state);
+      const isCode = this.#short.has(value) && (MAY_TAKE_TOKEN.test(after) || !mayBeId(value, after, state));
+      if (part === "" || !(isKnown || isCode || byForm.includes(part))) return false;
+      if (SHORT_NUMBER.test(part)) keepShortSecret({ digits: part, name: `${after}/` });
+      else for (const spelling of [part, value]) keepToken(spelling);
+      return true;
+    });
+  }
+}
+
+/** The test has read it from a mail or from a store. */
+function isStoredToken(value: string, state: Checkpoint): boolean {
+  if (value.length < STORED_CHARACTERS_MIN) return false;
+  return [...tablesIn(state).values()].some(({ rows }) => {
+    if (!hasText(rows, JSON.stringify(value))) return false;
+    const columns = Object.keys(rows.values().next().value ?? {}).filter(isTokenField);
+    return columns.some((column) => [...rows.values()].some((row) => row[column] === value));
+  });
+}
+
+function mayBeId(value: string, after: string, state: Checkpoint): boolean {
+  if (value.length < UNIQUE_DIGITS_MIN || isPlainNumberName(after)) return true;
+  return [...tablesIn(state).values()].some(({ rows }) => rows.has(value));
+}

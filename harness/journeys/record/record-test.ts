@@ -1,0 +1,216 @@
+/** Runs the command of a journey once, and takes a checkpoint before and after each of its requests. */
+import { readFile, writeFile } from "node:fs/promises";
+import { Failure } from "../../core/fail.ts";
+import { adviceOnResponses, type TestRequest } from "../../environment/dependencies/poor-responses.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { exitInWords } from "../../environment/process/exit-in-words.ts";
+import { endOfLog } from "../../environment/start/likely-fix.ts";
+import { until } from "../../environment/until.ts";
+import { failedProcessText } from "../../environment/work/failed-process.ts";
+import type { JourneyFile } from "../../model/target/journeys.ts";
+import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { asLogin } from "../../model/target/tokens.ts";
+import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
+import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/restorable-target.ts";
+import { epochMsOf, TIME } from "../play/stored-times.ts";
+import { allTextsOf, bodyTextOf } from "./exact-request.ts";
+import { PathTokens } from "./path-tokens.ts";
+import { type Around, Recorder } from "./recorder.ts";
+import { tellingCount } from "./request-count.ts";
+import { seenQueues, type Work } from "./seen-jobs.ts";
+
+const HANGS_AFTER_MS = 60_000;
+/** Limit for a test that sends requests without end, in times of the limit for a silence. */
+const ENDLESS_TIMES = 10;
+const OUTPUT_LINES = 25;
+const NOW_MS = 600_000;
+/** The silence after a write that ends its late work. `none` is for a test that counts on a job not having run yet. */
+const PAUSES_MS = { none: 0, short: 200, long: 2_500 };
+/** Nothing follows the last request, so its work gets longer. */
+const END_TIMES = 3;
+
+export type Pauses = keyof typeof PAUSES_MS;
+
+export interface Exchanged {
+  readonly request: HttpRequest;
+  /** The parts of its path that are secrets. */
+  readonly pathTokens: readonly string[];
+  /** Null: a stream, or a response that came too late. */
+  readonly outcome: Outcome | null;
+  readonly tookMs: number;
+  readonly before: Checkpoint;
+  readonly responded: Checkpoint;
+  /** After the work that followed the response. */
+  readonly settled: Checkpoint;
+  /** The writes and calls that the gate has heard. */
+  readonly way: string;
+  /** The tables that it has read. */
+  readonly reads: readonly string[];
+  /** Those that it or its work has called. */
+  readonly dependencies: readonly string[];
+}
+
+export interface RecordedTest {
+  readonly exchanges: readonly Exchanged[];
+  readonly end: Checkpoint;
+  readonly hasUpgrades: boolean;
+}
+
+/** The test has failed, hangs, or has sent nothing. No verdict is possible. */
+export class TestFailure extends Failure {
+  /** A pause of the recorder may be the cause. */
+  mayNeedHaste = false;
+}
+
+export async function recordTest(
+  stage: Stage,
+  target: RestorableTarget,
+  name: string,
+  journey: JourneyFile,
+  pauses: Pauses,
+): Promise<RecordedTest> {
+  const { running, signal, secrets } = stage;
+  const [service] = running.urls;
+  if (service === undefined || running.commands === undefined)
+    throw new TestFailure("usage", "a journey needs `start`");
+  const exchanges: (Exchanged & Work)[] = [];
+  const calls = running.dependencies?.log.calls ?? [];
+  const earlierCalls = calls.length;
+  const endFileWatch = await running.containerFiles?.watch();
+  await using recorder = await Recorder.open(
+    service,
+    journey.port ?? 0,
+    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), calls),
+  ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
+  const { origin } = recorder.url;
+  const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
+  const began = performance.now();
+  const { process, log } = await running.commands.startTest(journey.command, recorder.url, variables);
+  const { timeoutMs = HANGS_AFTER_MS } = journey;
+  const { limits } = recorder;
+  const isSilent = (): boolean => performance.now() - recorder.activeAt > timeoutMs;
+  const isOver = () => process.exit !== null || signal.aborted || limits.refusal !== undefined || isSilent();
+  {
+    using _ = tellingCount(
+      () => exchanges.length,
+      (count) => stage.trialWatch?.tell(`recording ${name}: ${count}`),
+    );
+    await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
+  }
+  const { exit } = process;
+  if (exit === null) await process.signal("SIGKILL");
+  await process.exited;
+  signal.throwIfAborted();
+  await recorder.drained();
+  await redactAgain(log, secrets);
+  const test = `journeys.${name}: \`${journey.file ?? journey.command}\``;
+  if (limits.refusal !== undefined) throw new TestFailure("usage", redacted(`${test} ${limits.refusal}`, secrets));
+  const problem =
+    exit === null
+      ? `hangs. If it is only slow, raise journeys.${name}.timeoutMs, which is ${timeoutMs}`
+      : exchanges.length === 0
+        ? `sent no request to $IDEMPROOF_URL, and ended with ${exitInWords(exit)}. If it reads another variable or has a fixed port, set journeys.${name}.urlVariable or journeys.${name}.port`
+        : exit.code !== 0 && `ended with ${exitInWords(exit)}. It must pass before its requests can be tested`;
+  if (problem) {
+    const lines = (await endOfLog(log)).trimEnd().split("\n").slice(-OUTPUT_LINES);
+    const output = lines.join("") === "" ? "It wrote nothing" : `Its output (${log}):\n  ${lines.join("\n  ")}`;
+    const cause = await failedProcessText(running, began);
+    const advice = adviceOnResponses({
+      dependencies: stage.target.file.dependencies ?? {},
+      calls: calls.slice(earlierCalls),
+      requests: exchanges.map(testRequestOf),
+      sources: stage.target.sources ?? (() => []),
+    });
+    const headline = [`${cause}${test} ${problem}`, advice?.sentence ?? [], output].flat();
+    const message = [headline.join(". "), ...(advice?.lines ?? [])].join("\n");
+    const failure = new TestFailure("not-ready", redacted(message, secrets));
+    failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
+    throw failure;
+  }
+  await target.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
+  await endFileWatch?.();
+  for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
+  return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
+}
+
+function testRequestOf({ request: { method }, outcome, before }: Exchanged): TestRequest {
+  const status = outcome?.kind === "responded" ? outcome.status : undefined;
+  return { method, status, atMs: before.atMs - Date.now() + performance.now() };
+}
+
+/** A test may print a secret before it sends it. */
+async function redactAgain(log: string, secrets: readonly string[]): Promise<void> {
+  // A log that could not be written has no secret.
+  const text = await readFile(log, "utf8").catch(() => "");
+  const clean = redacted(text, secrets);
+  if (clean !== text) await writeFile(log, clean);
+}
+
+function withCheckpoints(
+  target: RestorableTarget,
+  exchanges: (Exchanged & Work)[],
+  pauseMs: number,
+  tokens: PathTokens,
+  calls: readonly SeenCall[],
+): Around {
+  const { gate } = target;
+  /** A route that had no late work gets no pause the next time. */
+  const prompt = new Set<string>();
+  const wayNow = () =>
+    [...new Set(gate.heard.flatMap(({ at }) => (at.kind === "read" || at.isLate ? [] : at.statement?.name)))]
+      .sort()
+      .join();
+  return async (request, send) => {
+    const message = { headers: request.headers, url: request.path, body: bodyTextOf(request) };
+    for await (const body of allTextsOf(request)) {
+      keepSecretsOf({ ...message, body });
+      const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
+      // The present time, as in the stamp of an event, is also that of each new row.
+      for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
+    }
+    await target.untilUp();
+    const before = await target.checkpoint();
+    const pathTokens = tokens.hideIn(request.path, before);
+    tokens.learnFrom(message);
+    gate.reset();
+    const [from, earlierCalls] = [performance.now(), calls.length];
+    // The log of the service waits until the secrets of the response are known.
+    const outcome = await asLogin(async () => {
+      const got = await gate.asking(send);
+      if (got !== null) keepSecretsOfOutcome(got, request.path);
+      return got;
+    });
+    const tookMs = performance.now() - from;
+    if (outcome?.kind === "responded")
+      tokens.learnFrom({ ...outcome, body: outcome.body.text, requested: request.path });
+    const responded = await target.checkpoint();
+    const way = wayNow();
+    const reads = gate.heard.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
+    const route = `${request.method} ${withoutIds(request.path)} ${way}`;
+    // The method only says where a pause is worth its time. Work that follows a GET is found without one.
+    const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
+    if (mayWork) await target.jobs.untilDone();
+    if (mayWork) await target.settle(prompt.has(route) ? QUIET_MS : pauseMs, POLL_MS_MAX);
+    if (mayWork) gate.job.noteEnd();
+    const settled = mayWork ? await target.checkpoint() : responded;
+    if (changedRows(responded, settled).length === 0) prompt.add(route);
+    const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
+    const dependencies = [...new Set(calls.slice(earlierCalls).map(({ dependency }) => dependency))];
+    exchanges.push({
+      request,
+      pathTokens,
+      outcome,
+      tookMs,
+      before,
+      responded,
+      settled,
+      way,
+      reads,
+      dependencies,
+      ofJobs,
+    });
+  };
+}

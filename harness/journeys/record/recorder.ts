@@ -1,0 +1,217 @@
+/**
+ * The proxy at which a test is recorded. It keeps the exact bytes of each request, and lets one request pass at a time,
+ * so that tests which run in parallel get a checkpoint before each.
+ */
+import { once } from "node:events";
+import {
+  createServer,
+  request as httpRequest,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from "node:http";
+import { type AddressInfo, connect } from "node:net";
+import { type Duplex, pipeline } from "node:stream";
+import { RESPONSE_BYTES_MAX, ResponseReader, responseHeaders } from "../../burst/response-reader.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
+import { exactRequest, pairsOf } from "./exact-request.ts";
+import { RecordingLimits } from "./recording-limits.ts";
+
+/** They belong to one connection (RFC 9110 section 7.6.1). */
+const HOP_BY_HOP = /^(connection|keep-alive|transfer-encoding|expect|upgrade|http2-settings|te|proxy-.*)$/i;
+/** A long poll would keep all other requests waiting. */
+const TURN_MS = 20_000;
+const THIS_MACHINE = /^(localhost|[\w.-]+\.localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
+/** A cached or a compressed response would not show its values. */
+const HIDES_VALUES = /^(accept-encoding|if-none-match|if-modified-since)$/i;
+
+/** For `linking`, requests do not take turns, and responses are plain. A person's browser may be the client. */
+type Purpose = "checkpoints" | "linking";
+/** Gets the whole response, with its raw headers. A large one has an empty body here. */
+type OnResponse = (status: number, headers: readonly string[], body: Buffer) => void;
+
+/** Calls `send` between its checkpoints. Null from `send`: the response is a stream, or has not come in time. */
+export type Around = (
+  request: HttpRequest,
+  send: (onResponse?: OnResponse) => Promise<Outcome | null>,
+) => Promise<void>;
+
+export class Recorder implements AsyncDisposable {
+  /** When a request last came or ended, by `performance.now()`. */
+  activeAt = performance.now();
+  hasUpgrades = false;
+  /** After its refusal, each request gets a 413. */
+  readonly limits = new RecordingLimits();
+  readonly #server: Server;
+  readonly #service: URL;
+  readonly #around: Around;
+  readonly #isLinking: boolean;
+  readonly #tunnels = new Set<Duplex>();
+  #line: Promise<void> = Promise.resolve();
+
+  private constructor(service: URL, around: Around, purpose: Purpose) {
+    this.#isLinking = purpose === "linking";
+    this.#service = service;
+    this.#around = around;
+    this.#server = createServer({ keepAliveTimeout: 0 }, (incoming, response) => void this.#take(incoming, response));
+  }
+
+  /** `port`: 0 for any. */
+  static async open(service: URL, port: number, around: Around, purpose: Purpose = "checkpoints"): Promise<Recorder> {
+    const recorder = new Recorder(service, around, purpose);
+    await once(recorder.#server.listen(port, "127.0.0.1"), "listening").catch((error: unknown) => {
+      const fix = "stop what listens there, or name another port with --record-port or the journey's `port`";
+      throw new Failure("usage", `the recorder cannot listen (${messageOf(error)}): ${fix}`, { cause: error });
+    });
+    return recorder;
+  }
+
+  get url(): URL {
+    return new URL(`http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`);
+  }
+
+  /** Resolves when the requests so far are recorded. */
+  drained(): Promise<void> {
+    return this.#line;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#server.close();
+    this.#server.closeAllConnections();
+    for (const tunnel of this.#tunnels) tunnel.destroy();
+    await once(this.#server, "close");
+  }
+
+  async #take(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method = "GET", url = "/", rawHeaders } = incoming;
+    // A client that takes this for its HTTP proxy also sends what is meant for other hosts.
+    if (this.#isLinking && !(url.startsWith("/") && THIS_MACHINE.test(incoming.headers.host ?? "localhost")))
+      return void response.writeHead(421).end(`this proxy serves only the service, at ${this.url.origin}\n`);
+    this.activeAt = performance.now();
+    if (/websocket/i.test(incoming.headers.upgrade ?? "")) return this.#tunnel(incoming);
+    // A client that has left needs no response.
+    const body = await this.#bodyOf(incoming).catch(() => null);
+    if (body === null) return;
+    if (body === "refused")
+      return void response
+        .writeHead(413, { connection: "close" })
+        .end(`Idemproof: the client ${this.limits.refusal}\n`);
+    const request = exactRequest(
+      method,
+      url,
+      pairsOf(rawHeaders).filter(([name]) => !HOP_BY_HOP.test(name) && !(this.#isLinking && HIDES_VALUES.test(name))),
+      body,
+    );
+    let release = (): void => undefined;
+    const recorded = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    const turn = this.#isLinking ? Promise.resolve() : this.#line;
+    this.#line = turn.then(() =>
+      this.#around(request, (onResponse) => this.#forward(request, response, recorded, onResponse)),
+    );
+    // `drained` has the error.
+    await this.#line.then(release, () => response.destroy());
+    this.activeAt = performance.now();
+  }
+
+  async #bodyOf(incoming: IncomingMessage): Promise<Buffer | "refused"> {
+    const { method = "GET", url = "/" } = incoming;
+    const { limits } = this;
+    const length = Number(incoming.headers["content-length"] ?? 0);
+    if (!limits.admitsRequest() || !limits.admitsBody(method, url, length, length)) return "refused";
+    const [whole, chunks] = [Buffer.allocUnsafeSlow(length), [] as Buffer[]];
+    let bytes = 0;
+    for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+      this.activeAt = performance.now();
+      if (length > 0) chunk.copy(whole, bytes);
+      else if (limits.admitsBody(method, url, bytes + chunk.length, chunk.length)) chunks.push(chunk);
+      else return "refused";
+      bytes += chunk.length;
+    }
+    return length > 0 ? whole : Buffer.concat(chunks);
+  }
+
+  /** The test gets its response after the checkpoint, so that its own next writes are not in it. */
+  #forward(
+    { method, path, exact }: HttpRequest,
+    response: ServerResponse,
+    recorded: Promise<void>,
+    onResponse?: OnResponse,
+  ): Promise<Outcome | null> {
+    const { hostname, port } = this.#service;
+    const ownPort = this.url.port;
+    return new Promise((resolve) => {
+      setTimeout(resolve, TURN_MS, null).unref();
+      const lose = (): void => {
+        resolve({ kind: "indeterminate", reason: "closed" });
+        response.destroy();
+      };
+      const receive = async (answer: IncomingMessage): Promise<void> => {
+        const status = answer.statusCode ?? 0;
+        const headers = pairsOf(answer.rawHeaders)
+          .filter(([name]) => !HOP_BY_HOP.test(name))
+          .flatMap(([name, value]) => [
+            name,
+            /^location$/i.test(name) ? value.replace(`:${port}`, `:${ownPort}`) : value,
+          ]);
+        if (method === "GET" && /event-stream/.test(answer.headers["content-type"] ?? "")) {
+          response.writeHead(status, headers).flushHeaders();
+          pipeline(answer, response, () => undefined);
+          return resolve(null);
+        }
+        const reader = new ResponseReader(undefined, true);
+        const begun = (): ServerResponse => (response.headersSent ? response : response.writeHead(status, headers));
+        const held = await passLargeBody(answer, reader, begun);
+        onResponse?.(status, headers, response.headersSent ? Buffer.alloc(0) : held);
+        resolve(reader.outcome(status, responseHeaders(answer.headers)));
+        await recorded;
+        begun().end(held);
+      };
+      httpRequest({ hostname, port, method, path, headers: [...(exact?.headers ?? [])], agent: false })
+        .on("response", (answer) => void receive(answer).catch(lose))
+        .on("error", lose)
+        .end(exact?.body);
+    });
+  }
+
+  /** Its messages are not recorded. */
+  #tunnel({ socket, method, url, rawHeaders }: IncomingMessage): void {
+    const service = connect(Number(this.#service.port), this.#service.hostname);
+    const lines = pairsOf(rawHeaders).map((pair) => pair.join(": "));
+    this.hasUpgrades = true;
+    this.#tunnels.add(service);
+    // An `upgrade` listener would also get the plain requests that only offer HTTP/2.
+    socket.removeAllListeners("data");
+    service.write([`${method} ${url} HTTP/1.1`, ...lines, "", ""].join("\r\n"));
+    pipeline(socket, service, socket, () => undefined);
+  }
+}
+
+/** Resolves to what the client has not got: all of a small body, and the last chunk of a large one. */
+async function passLargeBody(
+  answer: IncomingMessage,
+  reader: ResponseReader,
+  begun: () => ServerResponse,
+): Promise<Buffer> {
+  const held: Buffer[] = [];
+  for await (const chunk of answer as AsyncIterable<Buffer>) {
+    reader.add(chunk);
+    if (reader.bytes > RESPONSE_BYTES_MAX) await written(begun(), Buffer.concat(held.splice(0)));
+    held.push(chunk);
+  }
+  return Buffer.concat(held);
+}
+
+/** Also resolves if the client has left. */
+function written(response: ServerResponse, bytes: Buffer): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      response.off("drain", end).off("close", end);
+      resolve();
+    };
+    if (response.destroyed || response.write(bytes)) resolve();
+    else response.on("drain", end).on("close", end);
+  });
+}

@@ -1,0 +1,47 @@
+/** How much one recording may hold. Its requests stay in memory, because each trial sends them again. */
+import { getHeapStatistics } from "node:v8";
+import { counted } from "../../core/counted.ts";
+import { escaped } from "../../core/escaped.ts";
+import { withoutIds } from "../../model/target/operation.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+
+const MIB = 1024 ** 2;
+/** A burst has several copies on their way at once. */
+export const BODY_BYTES_MAX = 128 * MIB;
+export const ALL_BODIES_BYTES_MAX = 1024 * MIB;
+/** Each takes three checkpoints, so these take several minutes. */
+export const REQUESTS_MAX = 10_000;
+/** Above it, Node.js is about to end the process. */
+const HEAP_SHARE_MAX = 0.85;
+
+export class RecordingLimits {
+  /** Why the recording has ended, with the fix. It follows the name of the test in a sentence. */
+  refusal: string | undefined;
+  requests = 0;
+  #bytes = 0;
+
+  admitsRequest(): boolean {
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    const fewer = "choose fewer tests, since one request of each kind is enough, or split them into several journeys";
+    if (this.requests >= REQUESTS_MAX)
+      this.refusal ??= `sent more than ${REQUESTS_MAX.toLocaleString("en-US")} requests, which is the limit of a journey: ${fewer}`;
+    if (used > HEAP_SHARE_MAX * limit)
+      this.refusal ??= `filled the heap of Node.js with the checkpoints of ${counted(this.requests, "request")}: choose fewer tests, or set NODE_OPTIONS=--max-old-space-size=${2 ** Math.ceil(Math.log2((1.5 * limit) / MIB))}`;
+    this.requests += 1;
+    return this.refusal === undefined;
+  }
+
+  /** `bytes`: the size of the body, as far as it is known. `more`: what has not been counted of that. */
+  admitsBody(method: string, url: string, bytes: number, more: number): boolean {
+    this.#bytes += more;
+    if (bytes > BODY_BYTES_MAX)
+      this.refusal ??= `sent a body of more than ${BODY_BYTES_MAX / MIB} MiB to ${lineOf(method, url)}, which is the limit of a journey: let it upload a smaller file`;
+    if (this.#bytes > ALL_BODIES_BYTES_MAX)
+      this.refusal ??= `sent bodies of more than ${ALL_BODIES_BYTES_MAX / MIB} MiB in all, which is the limit of a journey: let it upload fewer or smaller files`;
+    return this.refusal === undefined;
+  }
+}
+
+function lineOf(method: string, url: string): string {
+  return escaped(withoutEnvironment(`${method} ${withoutIds(url.replace(/\?.*/s, ""))}`));
+}

@@ -1,0 +1,15 @@
+/** Shows that a long test goes on. */
+import { counted } from "../../core/counted.ts";
+
+const EVERY_MS = 2_000;
+
+/** Until its disposal, `tell` gets a text such as "340 requests so far" whenever the count has changed. */
+export function tellingCount(countOf: () => number, tell?: (count: string) => void): Disposable {
+  let told = 0;
+  const timer = setInterval(() => {
+    const count = countOf();
+    if (count !== told) tell?.(`${counted(count, "request")} so far`);
+    told = count;
+  }, EVERY_MS).unref();
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}

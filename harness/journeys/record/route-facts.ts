@@ -1,0 +1,98 @@
+/** What the judge must know about a recorded request, beside its trials. */
+import { firstCallsIn } from "../../model/run/first-calls.ts";
+import type { RestoredRoute } from "../../model/run/restored.ts";
+import { baseNameOf, isPattern } from "../../model/run/writes.ts";
+import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
+import { CSRF_NAME } from "../../model/target/secret-names.ts";
+import type { TrialTools } from "../../runner/trials/trial.ts";
+import { tablesIn } from "../play/checkpoint.ts";
+import type { RestorableTarget } from "../play/restorable-target.ts";
+import { cachesIn } from "./cache-experiment.ts";
+import { fieldsOf } from "./exact-request.ts";
+import type { Writer } from "./find-writers.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+import { requestRecordsIn } from "./request-records.ts";
+import { storedEvidence } from "./stored-evidence.ts";
+
+const FORM_TOKEN = /(token|nonce|form_?key)\]?$/i;
+
+/** What holds for all routes of a journey. */
+export type JourneyRoles = Required<Pick<RestoredRoute, "evidence" | "ofEachRequest">>;
+
+export async function rolesIn(
+  tools: TrialTools,
+  target: RestorableTarget,
+  all: readonly JourneyRequest[],
+): Promise<JourneyRoles> {
+  const stored = storedEvidence(all);
+  const ofEachRequest = await requestRecordsIn(tools, target, all);
+  const caches = await cachesIn(tools, target, all, stored.holdsKey);
+  return { ofEachRequest, evidence: { ...stored, caches, polled: [], transient: [] } };
+}
+
+export async function factsOf(writer: Writer, all: readonly JourneyRequest[], journey: string, roles?: JourneyRoles) {
+  const { request, plays, problem } = writer;
+  const { route: name, answer, isScheduled, changes } = request;
+  const { dependencies = {}, journeys = {}, tables } = plays.tools.stage.target.file;
+  const file: JourneyFile | undefined = journeys[journey];
+  const { readTables } = plays.target.gate;
+  const faultMay = [...tablesIn(all.at(-1)?.after ?? request.after)].flatMap(([place, { dependency = "" }]) => {
+    const { atMostOnce, preset, ignoresKeys } = dependencies[dependency] ?? {};
+    return atMostOnce === undefined && preset !== "smtp" && !ignoresKeys
+      ? []
+      : [[place, atMostOnce ? "lose" : "repeat"] as const];
+  });
+  const isUnread = (place: string) => readTables.size > 0 && !isPattern(place) && !readTables.has(baseNameOf(place));
+  return {
+    journey,
+    route: name,
+    ...(request.formerName !== name && { formerRoute: request.formerName }),
+    firstCalls: await firstCallsOf(writer),
+    ...(roles && { ...roles, evidence: { ...roles.evidence, transient: await transientOf(writer) } }),
+    ...(file &&
+      hasSnapshot(file) && {
+        snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) },
+      }),
+    ...(tables?.undecided === "warn" && { acceptsQuestions: true as const }),
+    ...(hasFormToken(request) && { hasFormToken: true as const }),
+    ...(answer && { answer }),
+    ...(isScheduled && { isScheduled }),
+    ...(isPage(request) && { isPage: true as const }),
+    ...(problem !== undefined && { notTested: problem }),
+    unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
+    faultMay: Object.fromEntries(faultMay),
+  };
+}
+
+/** An `init` that fails leaves a snapshot without lines. That must not count as a snapshot of an earlier release. */
+function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
+  return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
+}
+
+function isPage({ request, response }: JourneyRequest): boolean {
+  return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
+}
+
+function hasFormToken({ request }: JourneyRequest): boolean {
+  const isForm = /urlencoded|multipart/.test(request.headers["content-type"] ?? "");
+  return (
+    isForm &&
+    [...fieldsOf(request).keys()].some((pointer) => FORM_TOKEN.test(pointer) || CSRF_NAME.test(pointer.slice(1)))
+  );
+}
+
+async function transientOf({ request, plays, problem }: Writer): Promise<readonly string[]> {
+  if (problem !== undefined) return [];
+  const { points, trial } = await plays.of([request.name]);
+  const written = points.flatMap(({ commits = [] }) => commits);
+  return [...tablesIn(request.settled).keys()].filter(
+    (place) => written.includes(baseNameOf(place)) && trial.end.changes.every((one) => one.place !== place),
+  );
+}
+
+async function firstCallsOf({ request, plays, problem }: Writer): Promise<readonly string[]> {
+  if (problem !== undefined) return [];
+  const { points, trial } = await plays.of([request.name]);
+  const steps = points.map(({ at, tables }) => (at.kind === "call" ? { call: at.place } : { tables }));
+  return firstCallsIn(steps, trial.end.changes);
+}

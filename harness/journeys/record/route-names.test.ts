@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { tableOf } from "../../model/run/table-state.ts";
+import type { Checkpoint } from "../play/checkpoint.ts";
+import { exactRequest } from "./exact-request.ts";
+import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
+
+function stateOf(rows: Record<string, readonly string[]>, changed = ""): Checkpoint {
+  const tables = Object.entries(rows).map(
+    ([name, ids]) =>
+      [
+        name,
+        tableOf(
+          ids.map((id) => ({ id, size: id === changed ? "1" : "0" })),
+          ["id"],
+        ),
+      ] as const,
+  );
+  return { atMs: 0, states: [{ tables: new Map(tables), counters: new Map(), hidden: null }] };
+}
+
+const SEEDED = { shop_category: ["tools"], stock: ["hammer", "nail"] };
+const INSTALLED = { ...SEEDED, modules: ["billing", "payments"] };
+const ALL = { ...INSTALLED, teams: ["acme"] };
+const EARLIER = [
+  { before: stateOf(SEEDED), settled: stateOf(INSTALLED) },
+  { before: stateOf(INSTALLED), settled: stateOf(ALL) },
+];
+
+test.each([
+  ["/api/v1/billing/7/payments", "/api/v1/billing/:id/payments", "/api/v1/:id/:id/:id"],
+  ["/api/categories/tools", "/api/categories/:id", "/api/categories/:id"],
+  ["/api/acme/orders", "/api/:id/orders", "/api/:id/orders"],
+  ["/buy/hammer", "/buy/:id", "/buy/:id"],
+])("%s has the route %s, and earlier releases called it %s", (path, route, former) => {
+  const request = exactRequest("POST", path, [], new Uint8Array());
+  const exchange = { before: stateOf(ALL), settled: stateOf(ALL, "hammer") };
+  expect(routeOf(request, idWordsOf(exchange, EARLIER))).toBe(`POST ${route}`);
+  expect(routeOf(request, formerIdWords(exchange.settled))).toBe(`POST ${former}`);
+});

@@ -1,0 +1,62 @@
+/** Names the route of a recorded request, in the same way in each run. */
+import type { HttpRequest } from "../../model/target/operation.ts";
+import { type Checkpoint, tablesIn } from "../play/checkpoint.ts";
+import { fieldsOf } from "./exact-request.ts";
+import type { Exchanged } from "./record-test.ts";
+
+const VERSION = /^(v\d[a-z\d.]{0,8}|\d\.\d|\d{4}-\d\d(-\d\d)?|oauth2|2fa|3ds|s3|i18n|b2[bc])$/;
+/** The first field of a GraphQL operation, after its alias. */
+const GRAPHQL_FIELD = /^\s*(?:mutation|query)?[^{]*\{\s*(?:\w+\s*:\s*)?(\w+)/;
+
+/** Says whether a word of a path is an id. `before`: the part of the path before it. */
+export type IsIdWord = (word: string, before: string) => boolean;
+
+type Exchange = Pick<Exchanged, "before" | "settled">;
+
+/**
+ * A word that only equals the key of some row may be a part of the route, as `billing` is beside a table of modules.
+ * It is an id if the path names its table, if the request changes its row, or if one request has made only that row there.
+ */
+export function idWordsOf(exchange: Exchange, earlier: readonly Exchange[]): IsIdWord {
+  const tablesWith = (word: string, state: Checkpoint): readonly string[] =>
+    [...tablesIn(state)].flatMap(([place, { rows }]) => (rows.has(word) ? place : []));
+  return (word, before) =>
+    tablesWith(word, exchange.settled).some((place) => {
+      const rowsIn = (state: Checkpoint) => tablesIn(state).get(place)?.rows;
+      const hasMade = ({ before, settled }: Exchange): boolean =>
+        !rowsIn(before)?.has(word) &&
+        rowsIn(settled)?.has(word) === true &&
+        rowsIn(settled)?.size === (rowsIn(before)?.size ?? 0) + 1;
+      const [was, is] = [exchange.before, exchange.settled].map((state) => JSON.stringify(rowsIn(state)?.get(word)));
+      return namesTable(before, place) || was !== is || earlier.some(hasMade);
+    });
+}
+
+/** Earlier releases took each such word for an id. */
+export function formerIdWords(state: Checkpoint): IsIdWord {
+  return (word) => [...tablesIn(state).values()].some(({ rows }) => rows.has(word));
+}
+
+/** Such as `POST /orders/:id/ship` or `POST /graphql createOrder`. `tokens`: the secret parts of its path. */
+export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readonly string[] = []): string {
+  const isId = (part: string, index: number, parts: readonly string[]): boolean => {
+    if (tokens.includes(part)) return true;
+    if (/[\d%@]|^(?=.*[a-z])(.*[A-Z]){4}/.test(part)) return !VERSION.test(part);
+    return index > 1 && part !== "" && isIdWord(part, parts[index - 1] ?? "");
+  };
+  const path = request.path
+    .replace(/\?.*/s, "")
+    .split("/")
+    .map((part, index, parts) => (isId(part, index, parts) ? ":id" : part));
+  const fields = fieldsOf(request);
+  const operation = fields.has("/jsonrpc")
+    ? fields.get("/method")
+    : (GRAPHQL_FIELD.exec(fields.get("/query") ?? "")?.[1] ?? fields.get("/operationName"));
+  return [request.method, path.join("/"), ...(operation ? [operation] : [])].join(" ");
+}
+
+/** `gift-cards` names `shop_giftcard`. */
+function namesTable(part: string, table: string): boolean {
+  const stemOf = (name: string): string => name.toLowerCase().replace(/[\W_]|(ies|es|s|y|e)$/g, "");
+  return stemOf(part).length > 2 && stemOf(table).endsWith(stemOf(part));
+}

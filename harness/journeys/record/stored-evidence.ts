@@ -1,0 +1,106 @@
+/** What the rows that a recording has written show about their tables and columns. */
+
+import { createHash } from "node:crypto";
+import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
+import { isLargeCell } from "../../model/run/large-cells.ts";
+import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence.ts";
+import { isNumeric } from "../../model/run/state-changes.ts";
+import type { Row } from "../../model/run/store-state.ts";
+import { type ChangedRow, changedRows, tablesIn } from "../play/checkpoint.ts";
+import { cellsOf } from "../play/row-cells.ts";
+import { WHOLE_TIME } from "../play/stored-times.ts";
+import { fieldsOf } from "./exact-request.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+
+/** A shorter key is in other values by chance. */
+const INSIDE_CHARACTERS_MIN = 8;
+const FIELDS_MAX = 3;
+const HASH = /^(\\x)?[\da-f]{32,1024}$/i;
+
+export function storedEvidence(
+  all: readonly JourneyRequest[],
+): Pick<RoleEvidence, "holdsKey" | "keyRecords" | "numbers"> {
+  const written = all
+    .filter(({ changes }) => changes.length > 0)
+    .flatMap((request) => changedRows(request.before, request.settled).map((row) => ({ request, row })));
+  const keyed = written.filter(({ request, row }) => !row.table.dependency && keyColumnsOf(row, request).length > 0);
+  const placesOf = (some: typeof written): readonly string[] => [...new Set(some.map(({ row }) => row.place))];
+  const numbers: Record<string, NumberEvidence> = {};
+  for (const { request, row } of written)
+    for (const [column, found] of numbersOf(row, request)) {
+      const site = `${row.place}.${column}`;
+      numbers[site] = joined(numbers[site] ?? found, found);
+    }
+  return {
+    holdsKey: placesOf(keyed),
+    keyRecords: placesOf(keyed.filter(({ request, row }) => storesResponse(row, request) || isBare(row, request))),
+    numbers,
+  };
+}
+
+function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyRequest): readonly string[] {
+  if (key === undefined || before !== undefined) return [];
+  const hashes = ["sha256", "sha1", "md5"].map((algorithm) => createHash(algorithm).update(key).digest("hex"));
+  const has = (value: string): boolean =>
+    [key, ...hashes].some((one) =>
+      one.length < INSIDE_CHARACTERS_MIN ? value.split(":").includes(one) : value.includes(one),
+    );
+  // A copy of the whole request has its key too.
+  return Object.entries(after).flatMap(([column, value]) =>
+    value && !/^[[{]/.test(value) && has(value) ? column : [],
+  );
+}
+
+/** One cell has each field of the response, with its name. */
+function storesResponse({ after = {} }: ChangedRow, { response }: JourneyRequest): boolean {
+  const fields = bodyFields(response.body.text, "");
+  const texts = [...fields.keys()]
+    .filter((pointer) => /[a-z]/i.test(pointer))
+    .flatMap((pointer) => [pointer.split("/").findLast((part) => !isNumeric(part)), fieldText(fields, pointer)])
+    .flatMap((text) => text?.match(/\w+/g) ?? []);
+  const hasAll = (value: string): boolean => texts.every((text) => value.includes(text));
+  const decoded = (value: string): string => Buffer.from(value.replace(/^\\x/, ""), "hex").toString();
+  return (
+    texts.length > 0 &&
+    Object.values(after).some((value) => value && !isLargeCell(value) && (hasAll(value) || hasAll(decoded(value))))
+  );
+}
+
+/** It has only the key, times, hashes, and a number of its own as its id. A key of Redis may have any short mark. */
+function isBare(row: ChangedRow, request: JourneyRequest): boolean {
+  const { table, after = {} } = row;
+  const own = keyColumnsOf(row, request);
+  return Object.entries(after).every(([column, value]) => {
+    const isId = table.key.join() === column && isNumeric(value);
+    const isMark = column === "value" && Boolean(after["expires"]) && /^\w{0,12}$/.test(value ?? "");
+    return value === null || own.includes(column) || isId || isMark || WHOLE_TIME.test(value) || HASH.test(value);
+  });
+}
+
+function numbersOf({ table, before, after }: ChangedRow, { request, settled }: JourneyRequest) {
+  const row: Row = after ?? before ?? {};
+  const fields = [...fieldsOf(request)];
+  const isId = (value: string): boolean =>
+    request.path.split(/[/?]/).includes(value) || [...tablesIn(settled).values()].some(({ rows }) => rows.has(value));
+  return Object.entries(cellsOf(row)).flatMap(([column, value]) => {
+    if (value === null || !isNumeric(value)) return [];
+    const type = table.key.includes(column) ? "id" : table.types?.[column];
+    const same = fields.flatMap(([pointer, other]) =>
+      isNumeric(other) && Number(other) === Number(value) ? pointer : [],
+    );
+    const found: NumberEvidence = {
+      ...(type && { type }),
+      ...(isId(value) && { isKnownId: true }),
+      ...(same.length > 0 && { fields: same.slice(0, FIELDS_MAX) }),
+    };
+    return [[column, found] as const];
+  });
+}
+
+function joined({ isKnownId, ...first }: NumberEvidence, other: NumberEvidence): NumberEvidence {
+  return {
+    ...(other.fields && { fields: other.fields }),
+    ...first,
+    ...(isKnownId && other.isKnownId && { isKnownId }),
+  };
+}

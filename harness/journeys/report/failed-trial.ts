@@ -1,0 +1,83 @@
+/** Reads from the record of a journey what a failed trial did, and what went wrong. */
+import { extended } from "../../judge/extended.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
+import { olderMemberFacts } from "../../model/run/older-files.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import { isRestored, type RestoredGroup, type TrialKind } from "../../model/run/related.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { RESPONSE } from "../../model/run/wrong-place.ts";
+import { entryOf } from "../../report/failures/keyless-symptom.ts";
+import type { Trigger } from "../../report/failures/trigger.ts";
+import type { FailedRoute } from "../../report/reported-route.ts";
+import { wordsOf } from "../judge/route-tallies.ts";
+import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
+import { damageOfTrial } from "./outcome.ts";
+import { wrongTrialOf } from "./reported-trials.ts";
+import { problemOf } from "./route-problem.ts";
+
+export interface FailedTrial {
+  readonly group: RestoredGroup;
+  readonly trial: ConfirmedTrial;
+  readonly violation: Violation;
+  readonly keyUse: KeyUse | undefined;
+  /** The worst first. */
+  readonly wrong: readonly StateDifference[];
+  readonly route: FailedRoute;
+  readonly trigger: Trigger;
+  /** With only the requests, the faults, and the trace of this trial. */
+  readonly history: History;
+}
+
+const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
+  repeat: "repeat",
+  order: "order",
+  early: "order",
+  fault: "fault",
+  variation: "other-request",
+};
+
+/** Undefined: the violation is not that of a journey. */
+export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
+  const entry = history.related?.some(isRestored) ? entryOf(history, violation) : undefined;
+  if (!entry?.assessment || !isRestored(entry.group) || violation.harm === undefined) return undefined;
+  const { group, assessment, use } = entry;
+  const trial = entry.trial as ConfirmedTrial;
+  const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
+  const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
+  const { route: name, formerRoute } = group.restored;
+  const sent = trial.sent.map((member) => group.restored.requests?.[member] ?? olderMemberFacts(member));
+  const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name);
+  const keyUse = keyUseIn(group, trial);
+  const outcome = { group, trial, assessment, kind: violation.kind, worst: wrong[0], partner: partners[0], keyUse };
+  const words = wordsOf(trial, assessment);
+  const regression = regressionIn(group, trial);
+  const identity = wrongTrialOf(group, trial, assessment);
+  const route: FailedRoute = {
+    name,
+    ...(formerRoute !== undefined && { formerName: formerRoute }),
+    partners,
+    disturbance: DISTURBANCES[trial.kind] ?? "race",
+    ...(identity && { identity }),
+    places: places.length > 0 ? places : [RESPONSE],
+    ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),
+    ...(wrong[0]?.column !== undefined && { column: wrong[0].column }),
+    damage: damageOfTrial(outcome),
+    problem: `${regression.length > 0 ? "was safe, now runs again: " : ""}${problemOf(outcome)}`,
+    trial: words,
+    got,
+    expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
+    details: [...regression, ...details],
+  };
+  const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
+  const faults = history.faults.filter(({ operation }) => operations.has(operation)).slice(0, 1);
+  const own = extended(history, { attempts: use.attempts, faults, trace: trial.trace });
+  return { group, trial, violation, keyUse, wrong, route, trigger: triggerOf(trial, route), history: own };
+}
+
+function triggerOf({ fault, kind }: ConfirmedTrial, { disturbance }: FailedRoute): Trigger {
+  if (fault) return fault.id === "kill" ? "crash" : "error";
+  if (disturbance === "race" || kind === "early") return "concurrent";
+  return disturbance === "repeat" ? "plain" : "other-request";
+}

@@ -1,0 +1,63 @@
+/** What the checks of its contract add to the row of a route. */
+import { grouped } from "../../core/grouped.ts";
+import { onceFor } from "../../core/once-for.ts";
+import { type Finding, weight } from "../../judge/finding.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
+import type { History } from "../../model/run/history.ts";
+import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
+import type { RestoredGroup } from "../../model/run/related.ts";
+import type { ReportedRoute } from "../../report/reported-route.ts";
+import { uncheckedRoutes } from "../judge/unchecked-routes.ts";
+
+const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
+  uncheckedRoutes(history, findings),
+);
+
+export function withKeyChecks(
+  row: ReportedRoute,
+  { restored: { key } }: RestoredGroup,
+  judgement: Judgement,
+): ReportedRoute {
+  if (key === undefined) return row;
+  const checks = key.checks.map((one) => ({ ...one, situation: situationInWords(one.scenario) }));
+  const own = { ...row, key: { ...key, checks } };
+  if (row.result === "fail") return own;
+  const scenarios = judgement.scenarios.filter(({ history }) => isKeyCheck(history));
+  const broken = scenarios.flatMap(({ findings }) => findings).filter((one) => isBrokenOn(row.route, one));
+  const failed = broken.filter((one) => weight(one) === "fail");
+  if (failed.length > 0) {
+    const result = judgement.result === "fail" ? "fail" : "inconclusive";
+    return { ...own, result, reason: `breaks the contract: ${brokenInWords(failed)}` };
+  }
+  const open = scenarios.filter((one) => uncheckedIn(one).some(({ route }) => route === row.route));
+  const reasons = [
+    row.reason,
+    open.length > 0 &&
+      `not decided by the contract: ${open.map(({ history }) => openInWords(history, key.checks)).join(", ")}`,
+    broken.length > 0 && `not as the contract recommends: ${brokenInWords(broken)}`,
+  ].filter(Boolean);
+  return {
+    ...own,
+    ...(open.length > 0 && { result: "inconclusive" }),
+    ...(reasons.length > 0 && { reason: reasons.join("; ") }),
+  };
+}
+
+function isBrokenOn(route: string, { verdict, history }: Finding): boolean {
+  const last = verdict.result === "fail" ? verdict.violations.map(({ attempts }) => attempts.at(-1)) : [];
+  return history.attempts.some(({ attempt }) => attempt.endpoint === route && last.includes(attempt.id));
+}
+
+/** Each invariant once, with the first situation that breaks it. */
+function brokenInWords(findings: readonly Finding[]): string {
+  const firsts = [...grouped(findings, ({ invariant }) => invariant.id).values()].map(([first]) => first);
+  return [...grouped(firsts, ({ history }) => situationOf(history))]
+    .map(([id, same]) => `${situationInWords(id)} (${same.map(({ invariant }) => invariant.id).join(", ")})`)
+    .join(", ");
+}
+
+function openInWords(history: History, checks: readonly KeyCheck[]): string {
+  const check = checks.find(({ scenario }) => scenario === situationOf(history));
+  return `${situationInWords(situationOf(history))}${check && "got" in check ? ` gets ${check.got}` : ""}`;
+}

@@ -1,0 +1,35 @@
+/** Repairs for a call that takes effect twice. */
+
+import { hasSameValues } from "../../../report/trace/keyless-remarks.ts";
+import { isAt, isCall, isLasting } from "../../../report/trace/timeline.ts";
+import { cleanOf } from "../../judge/right-ends.ts";
+import type { Repair, Seen } from "./seen.ts";
+
+export function unstableProviderKey({ deeds, wrong, group }: Seen): Repair | undefined {
+  const place = wrong.find(({ change, side }) => change.kind === "call" && side === "extra")?.change.place ?? "";
+  const due = cleanOf(group, [group.name])?.end.changes.filter((change) => change.place === place).length;
+  const calls = deeds.filter(isCall).filter((one) => isLasting(one) && isAt(one, [place]));
+  const [pair] = calls.flatMap((one, at) =>
+    calls
+      .slice(at + 1)
+      .flatMap((other) => (due === 1 || hasSameValues(one, other) ? { one: one.step, other: other.step } : [])),
+  );
+  if (pair === undefined || pair.one.hasIgnoredKey || place in group.restored.faultMay) return undefined;
+  const [key, otherKey] = [pair.one, pair.other].map((one) => one.key ?? one.undeclaredKey);
+  if (key !== undefined && key === otherKey) return undefined;
+  return {
+    id: "stable-provider-key",
+    about: pair.one,
+    title: "send the call with a provider key that is the same in every try",
+    text: `Make it from the key of the request, or from an id that is committed before the call.${key ? "" : " If the provider takes no key, ask it about the first call before you call again."}`,
+    facts: [`${place} took effect twice, ${key ? "under two provider keys" : "without a provider key"}.`],
+  };
+}
+
+/** The service leaves a duplicate to its provider, and all of its own rows are right. */
+export function racingProviderKeys(seen: Seen): Repair | undefined {
+  const { group, wrong } = seen;
+  const isOwn = group.name in group.restored.onceBy && new Set(seen.trial.sent).size === 1 && !seen.trial.end.isInJob;
+  const advice = isOwn && wrong.every(({ change }) => change.kind === "call") ? unstableProviderKey(seen) : undefined;
+  return advice?.about?.type === "call" && advice.about.key ? advice : undefined;
+}

@@ -1,0 +1,117 @@
+/** Repairs for work that a fault leaves undone or half done. */
+
+import { isAt, isChange, isLasting, isRemoval, isSql, isWrite, note } from "../../../report/trace/timeline.ts";
+import { redoneAfterError } from "../route-remarks.ts";
+import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
+
+/** The client has its success before anything is stored that would bring the work back. */
+export function earlyAcknowledgement(seen: Seen): Repair | undefined {
+  const { trial, violation, first, statements, history, route } = seen;
+  const [request] = history.attempts;
+  // Only the trace shows that a statement of SQLite follows the response.
+  const refusedAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? 0;
+  const isLate = trial.end.isInJob || refusedAt > (request?.completedAt ?? Infinity);
+  if (!isLate || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success") return undefined;
+  const isOfJob = ({ step }: Statement): boolean => step.worker !== undefined || step.isBackground === true;
+  if (request === undefined || statements.some((one) => isOfJob(one) && one.step.kind === "write" && isChange(one)))
+    return undefined;
+  const open = first.find((one) => isChange(one) && isAt(one, route.places) && committedAt(one) > request.completedAt);
+  if (open)
+    return {
+      id: "confirm-after-commit",
+      about: open.step,
+      title: "commit before you respond",
+      text: "Commit in the handler, and wait for that. Code that runs after the response, such as the end of a dependency in FastAPI, cannot report its error.",
+      facts: [`The success is sent while the transaction of ${quoted(open)} is still open.`],
+      notes: [note(open.step, (stepOf) => `not yet committed when the client gets its success in ${stepOf(request)}`)],
+    };
+  const stored = first.filter(isLasting);
+  if (stored.some((one) => !isSql(one) && !one.step.hasKey)) return undefined;
+  return {
+    id: "acknowledge-after-commit",
+    about: (first.findLast((one) => tablesOf(one).length > 0) ?? statements.find((one) => tablesOf(one).length > 0))
+      ?.step,
+    title: "store the work before you acknowledge it",
+    text: "Commit the work, or a row for it, before the response. Let a worker take each such row until it is done, also after a restart. A task in memory is lost with its first error.",
+    facts: [
+      stored.length === 0
+        ? "Nothing is committed before the success, and nothing tries the work again."
+        : "The work runs after the success, and nothing reads the stored rows to try it again.",
+    ],
+  };
+}
+
+/** A worker removes its job, or marks it as done, before the work is stored. */
+export function jobEndedFirst({ trial, violation, statements, route }: Seen): Repair | undefined {
+  const errorAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? Infinity;
+  const taken = statements.find(
+    (one) =>
+      one.makers.length === 0 &&
+      isLasting(one) &&
+      committedAt(one) < errorAt &&
+      !isAt(one, route.places) &&
+      (isRemoval(one) || /^(update |b?[lr]pop |xack )/.test(one.step.text)),
+  );
+  if (!trial.end.isInJob || violation.harm !== "lost" || taken === undefined) return undefined;
+  return {
+    id: "finish-job-last",
+    about: taken.step,
+    title: "keep a job until its work is done",
+    text: "Remove the job, or mark it as done, only after its work. Until then hold it with a lock or a lease that expires, so that it runs again after a failure.",
+    facts: [`${quoted(taken)} is committed before the fault, and no worker takes the job again.`],
+    notes: [note(taken.step, () => "after this, no worker takes the job again")],
+  };
+}
+
+export function swallowedError({ trial, violation, first, route }: Seen): Repair | undefined {
+  const refused = first.find(({ step }) => step.hasFailed);
+  const write = first.findLast(
+    (one) => one.step.transaction === refused?.step.transaction && isWrite(one) && isAt(one, route.places),
+  );
+  const isAccepted = trial.end.responses[0]?.reading === "success" && trial.fault?.id === "write-refused";
+  if (!write || !isSql(write) || !isAccepted || trial.end.isInJob || violation.harm !== "lost") return undefined;
+  return {
+    id: "confirm-after-commit",
+    about: write.step,
+    title: "do not respond with a success after a failed write",
+    text: "Wait for this write, make it in the transaction of the others, and let its error fail the request.",
+    facts: [`${quoted(write)} is not committed, and the client still gets a success.`],
+  };
+}
+
+export function repeatedByErrorPath({ first, route, violation }: Seen): Repair | undefined {
+  const again = violation.harm === "twice" ? redoneAfterError(first, route.places) : undefined;
+  return (
+    again && {
+      id: "skip-what-is-done",
+      about: again.step,
+      title: "let the error path skip what is already committed",
+      text: "Change a state with a conditional update in the transaction of this write, and write only if that changed a row.",
+      facts: [`One request commits ${quoted(again)} before the error, and again after it.`],
+    }
+  );
+}
+
+export function severalTransactions({ first, last, fitsTransaction, trial: { plan, end } }: Seen): Repair | undefined {
+  const [step] = plan?.steps ?? [];
+  if (!fitsTransaction || end.isInJob || step?.do !== "fail") return undefined;
+  const { id, at, isAfter } = step.fault;
+  const stopsWrite =
+    (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
+  const errorAt = first.find((one) => one.step.hasFailed)?.step.at ?? Infinity;
+  const kept = first.findLast((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
+  // A refused read stops the writes behind it too. The retry shows them.
+  const isSkipped = (one: Statement): boolean =>
+    isLasting(one) && first.every(({ step }) => step.text !== one.step.text);
+  const skipped = at.kind === "read" && id === "write-refused" ? last.find(isSkipped)?.step.writes[0] : undefined;
+  const place = stopsWrite ? at.place : skipped;
+  // After a success, the error was swallowed, and a transaction alone would lose all of the work.
+  if (place === undefined || kept === undefined || end.responses[0]?.reading === "success") return undefined;
+  return {
+    id: "commit-writes-together",
+    about: kept.step,
+    title: "commit all writes of the request in one transaction",
+    text: "A fault between two transactions leaves one without the other.",
+    facts: [`${quoted(kept)} is committed, and the later write to ${place} is not.`],
+  };
+}

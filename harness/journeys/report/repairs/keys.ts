@@ -1,0 +1,174 @@
+/** Repairs for how a service stores and finds its keys. */
+import {
+  isChange,
+  isLasting,
+  isRemoval,
+  isSameActor,
+  isSql,
+  isStatement,
+  note,
+  rowsOf,
+} from "../../../report/trace/timeline.ts";
+import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
+
+const SCOPES = {
+  user: ["scope-by-caller", "make the user part of the key", "the id of the user or the tenant"],
+  object: ["scope-by-resource", "make the user and the object part of the key", "the user and the whole path"],
+  route: ["scope-by-endpoint", "keep the keys of each route apart", "the user, the method, and the path"],
+} as const;
+
+export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
+  if (keyUse === undefined || violation.kind !== "not-refused") return undefined;
+  const lookups = last.filter(({ step }) => step.hasKey);
+  if (keyUse.by === "payload")
+    return {
+      id: "compare-payloads",
+      about: lookups.at(-1)?.step,
+      title: "refuse a used key when the payload differs",
+      text: `Store a hash of the whole payload with the key, ${keyUse.field} included. Respond with 422 if it differs.`,
+      facts: [`Alone, another ${keyUse.field} has another effect. With a used key, it gets a success and has none.`],
+    };
+  // A key that is stored as a hash is not seen among the values.
+  const lookup = lookups.at(-1) ?? last.findLast((one) => tablesOf(one).length > 0);
+  if (lookup === undefined) return undefined;
+  const [id, title, scope] = SCOPES[keyUse.by];
+  return {
+    id,
+    about: lookup.step,
+    title,
+    text: `Store and look up each key together with ${scope}. In SQL, put that into the unique index too.`,
+    facts: [`After ${quoted(lookup)}, the request gets a success and has no effect.`],
+    notes: [note(lookup.step, () => "this finds the key of the other request")],
+  };
+}
+
+/** A request that is refused or fails deletes the record of work that is done. */
+export function deletedKey({ statements, effects, trial }: Seen): Repair | undefined {
+  const [done, again] = [effects[0], effects.at(-1)];
+  const hasFailed = ({ makers }: Statement): boolean =>
+    makers.some(({ outcome }) => outcome.kind !== "responded" || outcome.status >= 400);
+  const removal = statements.find(
+    (one) =>
+      one.step.hasKey &&
+      isRemoval(one) &&
+      isLasting(one) &&
+      hasFailed(one) &&
+      (isSql(one) || trial.fault === undefined) &&
+      one.step.at < (again?.step.at ?? 0),
+  );
+  const [retry] = again?.makers ?? [];
+  if (!removal || !done || !retry || [...done.makers, ...removal.makers].includes(retry)) return undefined;
+  // A key that is completed apart from its effect is still open after such an error. Only one transaction cures that.
+  const isCompleted = statements.some(
+    ({ step }) => step.hasKey && done.step.type === "statement" && step.transaction === done.step.transaction,
+  );
+  if (isSameActor(removal, done) && !isCompleted) return undefined;
+  return {
+    id: "release-own-claim",
+    about: removal.step,
+    title: "free a key only if this request holds it and has not completed it",
+    text: "Store an owner with each claim. Delete the record only on the condition that it has this owner and no response.",
+    facts: [
+      `A request without a success commits ${quoted(removal)}. The next one finds no key, and does the work again.`,
+    ],
+    notes: [note(removal.step, () => "this deletes the record of the key, although the work is done or under way")],
+  };
+}
+
+/** No transaction can hold both, so a fault between them leaves one without the other. */
+export function keyInRedis({ statements, first, effects, wrong, violation }: Seen): Repair | undefined {
+  const ofKey = statements.filter(({ step }) => step.hasKey);
+  const isOfSql =
+    wrong.length > 0 && wrong.every(({ change }) => change.kind !== "call" && !change.place.includes(":"));
+  const writes = effects.filter(isStatement).filter(isSql);
+  const own = ofKey.filter((one) => !isSql(one) && one.step.writes.length > 0);
+  const isUnguarded = ofKey.every((one) => !isSql(one) || writes.includes(one));
+  const isClaimed = first.some((one) => own.includes(one) && isChange(one));
+  if (!isOfSql || !isUnguarded || own.length === 0 || !(violation.harm === "twice" ? writes.length > 1 : isClaimed))
+    return undefined;
+  const [done] = writes;
+  const key = own.find((one) => done && one.step.at > done.step.at && !isRemoval(one)) ?? own[0];
+  return (
+    key && {
+      id: "commit-key-with-effect",
+      about: key.step,
+      title: "store the key in SQL, in the transaction of the effect",
+      text: "Redis and SQL cannot commit together. Insert the key under a unique index with the effect, and replay the response from there. Redis can stay as a cache.",
+      facts: [`Only Redis has the key, with ${quoted(key)}. The effect is committed in SQL, apart from it.`],
+    }
+  );
+}
+
+/** The first request takes a lock that nothing gives back. */
+export function endlessLock({ first, last, violation, trial, group }: Seen): Repair | undefined {
+  const isRefused = ["valid-request-refused", "refused-after-partial-effect", "refused-despite-effect"].includes(
+    violation.kind,
+  );
+  const isTaken = (lock: Statement): boolean =>
+    last.some(({ step }) => step.text === lock.step.text && (rowsOf(step) === 0 || step.hasFailed === true));
+  const isEndless = (lock: Statement): boolean =>
+    isSql(lock)
+      ? lock.step.writes.some((table) => group.restored.evidence?.transient.includes(table)) ||
+        /^update .*\bset .*(lock|busy|processing|running|progress)/.test(lock.step.text)
+      : /^(h?setnx|sadd) |^set (?!.* (EX|PX|EXAT|PXAT)\b).* NX\b/i.test(lock.step.text) &&
+        !first.some((one) => /^p?expire/.test(one.step.text) && isChange(one));
+  const lock = first.find((one) => isLasting(one) && !last.includes(one) && isTaken(one) && isEndless(one));
+  // Only ageing shows that the lock does not expire.
+  if (!isRefused || lock === undefined || trial.end.agedMs === undefined) return undefined;
+  return {
+    id: "expire-claims",
+    about: lock.step,
+    title: "give the lock an expiry",
+    text: isSql(lock)
+      ? "Store when the lock expires, and let a later request take over after that. A lock of the transaction, such as `for update`, ends by itself."
+      : "Take it with one command, `SET … NX PX …`. Release it after an error too, but only if it is still yours.",
+    facts: [`${quoted(lock)} is never given back after the fault, and each retry fails to take it.`],
+    notes: [note(lock.step, () => "this lock does not expire")],
+  };
+}
+
+export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }: Seen): Repair | undefined {
+  const [claim, ...others] = first.filter(isLasting);
+  const isUndone = ["valid-request-refused", "missing-effect", "wrong-final-state"].includes(violation.kind);
+  if (!claim?.step.hasKey || others.length > 0 || !isUndone || trial.end.isInJob || last.includes(claim))
+    return undefined;
+  const findsIt = last.some(
+    (one) => one.step.hasKey && tablesOf(one).some((table) => claim.step.writes.includes(table)),
+  );
+  if (!findsIt || last.some(isLasting)) return undefined;
+  const facts = [
+    `${quoted(claim)} is committed before the work, and stays after the fault. The next request finds it, and writes nothing.`,
+  ];
+  return fitsTransaction
+    ? {
+        id: "commit-key-with-effect",
+        about: claim.step,
+        title: "commit the key and the effect in one transaction",
+        text: "Move this statement into the transaction of the work. A failure then takes the key back too.",
+        facts,
+      }
+    : {
+        id: "leave-failed-work-open",
+        about: claim.step,
+        title: "leave the work to the next try when a step fails",
+        text: "Mark the key as done only after the last step. Until then tell a duplicate to wait, give the key back on an error, and let it expire after a crash.",
+        facts,
+      };
+}
+
+/** The effect is committed, and the key that should stop its repeat is not. */
+export function keyAfterWork({ first, last, effects, violation, fitsTransaction }: Seen): Repair | undefined {
+  const done = first.find((one) => effects.includes(one));
+  const key = last.find((one) => one.step.hasKey && isSql(one) && isLasting(one) && !effects.includes(one));
+  const again = last.find((one) => effects.includes(one));
+  if (violation.harm !== "twice" || !fitsTransaction || !done || !key || !again) return undefined;
+  if (last.some((one) => one.step.hasKey && one.step.transaction === again.step.transaction)) return undefined;
+  const late = last.find((one) => one.step.hasKey && isLasting(one) && one.step.at > committedAt(again)) ?? key;
+  return {
+    id: "commit-key-with-effect",
+    about: late.step,
+    title: "commit the key and the effect in one transaction",
+    text: "Move this statement into the transaction of the work. A retry then finds both, or neither.",
+    facts: [`${quoted(done)} is committed apart from ${quoted(late)}, and the fault comes between them.`],
+  };
+}

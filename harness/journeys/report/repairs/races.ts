@@ -1,0 +1,188 @@
+/** Repairs for two requests or jobs that overlap. */
+import { isChange, isLasting, isLock, isSameActor, isSql, note, rowsOf } from "../../../report/trace/timeline.ts";
+import { committedAt, quoted, type Repair, type Seen, type Statement } from "./seen.ts";
+import { type StaleCheck, staleCheckIn } from "./stale-check.ts";
+
+const GUARD = "guard-the-write";
+
+/** The first request has paused for longer than its lease. */
+export function expiredLease({ trial, effects, statements }: Seen): Repair | undefined {
+  const late = effects.at(-1);
+  const early = late && effects.find((one) => !isSameActor(one, late));
+  if (!trial.end.hasExpired || late === undefined || early === undefined) return undefined;
+  const unit = late.step.type === "statement" ? late.step.transaction : undefined;
+  const write = statements.find((one) => one.step.transaction === unit && isChange(one));
+  return {
+    id: "fence-stalled-work",
+    about: (write ?? late).step,
+    title: "stop stalled work from committing after another request has taken over",
+    text: write
+      ? "A lock that expires is not enough. In the transaction of this write, update a row on the condition that the work is still open or still yours. Roll back if that changes no row."
+      : "A lock that expires is not enough. Send the call with a provider key that is the same for both requests.",
+    facts: ["The second request takes over the expired lease and does the work. The first one then does it too."],
+  };
+}
+
+/** Two retries have raced after an error, and one update that no first request makes has let both go on. */
+export function doubleTakeover({ trial, statements, first, violation }: Seen): Repair | undefined {
+  if (trial.plan?.steps.length !== 2 || violation.harm !== "twice") return undefined;
+  const isOfRetries = (one: Statement): boolean =>
+    isLasting(one) && first.every(({ step }) => step.text !== one.step.text);
+  const [update, ...later] = statements.filter(isOfRetries);
+  const second = later.find(({ step }) => step.text === update?.step.text);
+  if (second === undefined) return undefined;
+  return {
+    id: "atomic-takeover",
+    about: second.step,
+    title: "let only one retry take over an unfinished key",
+    text: "Take the key over in one statement that checks the state that you read. 1 row: do the work. 0 rows: another retry was faster.",
+    facts: [`${quoted(second)} changed a row for each of the two retries.`],
+  };
+}
+
+/** A lock of a transaction protects nothing after that transaction. */
+export function releasedLock({ statements, effects }: Seen): Repair | undefined {
+  const isBare = (lock: Statement): boolean =>
+    !statements.some((one) => one.step.transaction === lock.step.transaction && isChange(one));
+  const locks = statements.filter((one) => / for (no key )?update\b|xact_lock/.test(one.step.text) && isBare(one));
+  for (const lock of locks.filter(({ step }) => rowsOf(step) !== 0)) {
+    const write = effects.find((one) => isSameActor(one, lock) && one.step.at > committedAt(lock));
+    const isRival = (one: Statement): boolean =>
+      !isSameActor(one, lock) && one.step.text === lock.step.text && one.step.at > lock.step.at;
+    if (write === undefined || !locks.some((one) => isRival(one) && one.step.at < committedAt(write))) continue;
+    return {
+      id: GUARD,
+      about: lock.step,
+      title: "hold the lock until the write is committed",
+      text: "Begin a transaction before this statement, and make the write in it, on the same connection.",
+      facts: [`The transaction of ${quoted(lock)} ends before the write, so both requests get the lock.`],
+      notes: [note(lock.step, (stepOf) => `this lock is released before ${stepOf(write.step)}`)],
+    };
+  }
+  return undefined;
+}
+
+/** One request uses two transactions, and the second one cannot see the first. */
+export function readBesideWrite({ statements, wrong }: Seen): Repair | undefined {
+  if (wrong.some(({ side }) => side === "extra")) return undefined;
+  for (const write of statements.filter((one) => isLasting(one) && one.makers.length === 1)) {
+    const read = statements.find(
+      ({ step, makers }) =>
+        step.kind === "read" &&
+        makers.length === 1 &&
+        makers[0] === write.makers[0] &&
+        step.transaction !== write.step.transaction &&
+        write.step.at < step.at &&
+        step.at < (write.end?.at ?? 0) &&
+        step.reads.some((table) => write.step.writes.includes(table)),
+    );
+    if (read === undefined) continue;
+    return {
+      id: "read-in-one-transaction",
+      about: read.step,
+      title: "read in the transaction that has written",
+      text: "Pass the transaction of the request to this code, or run it after the commit. Lock the row that it computes, before it reads.",
+      facts: [`${quoted(read)} runs on another connection, and cannot see ${quoted(write)} of its own request.`],
+      notes: [note(read.step, (stepOf) => `on another connection, so it cannot see ${stepOf(write.step)}`)],
+    };
+  }
+  return undefined;
+}
+
+export function unlockedRead(seen: Seen): Repair | undefined {
+  const check = staleCheckIn(seen);
+  if (check === undefined) return undefined;
+  const { read, missed } = check;
+  return {
+    id: GUARD,
+    about: read.step,
+    facts: [`${quoted(read)} takes no lock, and runs before ${quoted(missed)} is committed.`],
+    notes: [
+      note(read.step, (stepOf) => `this reads without a lock, before the write of ${stepOf(missed.step)} is committed`),
+    ],
+    ...(check.kind === "overwrite" && check.write && { sharedStep: check.write.step }),
+    ...(beforeLock(seen, check) ?? ofJob(seen, check) ?? (isSql(read) ? inSql(seen, check) : inRedis(check))),
+  };
+}
+
+type Words = Pick<Repair, "title" | "text"> & { readonly id?: string };
+
+function beforeLock({ statements, effects }: Seen, { read, missed }: StaleCheck): Words | undefined {
+  const later = statements.filter((one) => isSameActor(one, read) && one.step.at > read.step.at);
+  const until = effects.find((one) => isSameActor(one, read) && one.step.at > read.step.at)?.step.at ?? 0;
+  const isMutex = (one: Statement): boolean =>
+    isSql(one)
+      ? isLock(one) && one.step.reads.length === 0
+      : /^setnx |^set .* NX\b/i.test(one.step.text) && isChange(one);
+  const lock = later.find((one) => isMutex(one) && one.step.at < until && (one.step.endedAt ?? 0) > missed.step.at);
+  if (
+    lock === undefined ||
+    later.some(({ step }) => step.at > lock.step.at && step.at < until && step.text === read.step.text)
+  )
+    return undefined;
+  return {
+    title: "read again after you have the lock",
+    text: `The other request can finish between this read and ${quoted(lock)}. Repeat the read under the lock, and stop if the work is done.`,
+  };
+}
+
+function ofJob({ statements, group, trial }: Seen, { read }: StaleCheck): Words | undefined {
+  const hasItem = statements.some(
+    (one) =>
+      isSameActor(one, read) &&
+      one.step.at < read.step.at &&
+      (one.step.text.includes("skip locked") || (one.step.isBackground && isChange(one))),
+  );
+  const isRun = group.restored.isScheduled || (read.step.isBackground && trial.end.isInJob);
+  if (!isSql(read) || !rowsOf(read.step) || hasItem || !isRun) return undefined;
+  return {
+    id: "claim-each-item",
+    title: "let only one run take an item",
+    text: "Claim each item before its work: with `for update skip locked` in the transaction that marks it, or with a conditional update.",
+  };
+}
+
+function inRedis({ read }: StaleCheck): Words {
+  return {
+    title: "check and write in one command",
+    text:
+      rowsOf(read.step) === 0
+        ? "Claim the key with `SET … NX PX …` before the work, and go on only if that returns OK."
+        : "Change the value with one command such as `INCRBY`, or check and write in one Lua script.",
+  };
+}
+
+function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read, missed }: StaleCheck): Words {
+  const isSqlite = history.trace?.isOfSqlite === true;
+  const lock = (how: string): string =>
+    isSqlite
+      ? "Read and write in one transaction that starts with `begin immediate`."
+      : `${how}, in the transaction that writes.`;
+  const column = worst?.column ?? "";
+  const isNumber = route.damage === "wrong-amount" && !column.includes("/");
+  if (kind === "overwrite" && violation.kind !== "extra-effect" && (isNumber || route.partners.length > 0)) {
+    const other = isNumber
+      ? `If the request only adds to the value, \`set ${column} = ${column} + …\` works too.`
+      : "Or write only the columns that the request changes, and put each check into the condition of the update.";
+    return {
+      title: "do not write back a value that may be stale",
+      text: `${lock("Read the row with `for update`")} ${other}`,
+    };
+  }
+  const parent = lock("Before this read, lock a row that both requests need, such as that of the owner");
+  // No unique index expresses a range.
+  if (kind === "absence" && !/ (<=?|>=?|&&|between|overlaps) /.test(read.step.text))
+    return {
+      title: "let a unique constraint refuse the second row",
+      text: `Put a unique index on the columns of this check, and handle its conflict. A null conflicts with nothing. If no index fits: ${parent}`,
+    };
+  if (missed.step.text.startsWith("insert") && kind !== "state" && kind !== "overwrite")
+    return {
+      title: "lock before you check or count",
+      text: `A row that does not exist yet cannot be locked. ${parent} If only one row may exist, a unique constraint works too.`,
+    };
+  return {
+    title: "check and write in one step",
+    text: `${lock("Read the row with `for update`")} Or put the check into the update, run that before any other write or call, and go on only if it changed a row.`,
+  };
+}

@@ -1,0 +1,130 @@
+/** Repairs for a request that takes effect again when it comes a second time. */
+
+import {
+  type Deed,
+  isAt,
+  isChange,
+  isLasting,
+  isSameActor,
+  isWrite,
+  note,
+  rowsOf,
+} from "../../../report/trace/timeline.ts";
+import { writesOnce } from "../../judge/right-ends.ts";
+import { amountIn } from "../../judge/roles/rank.ts";
+import { isInbox } from "../../judge/roles/roles.ts";
+import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
+
+/** The repeat finds the trace of the first request, and still writes. */
+export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): Repair | undefined {
+  const isFound = ({ step }: Statement): boolean =>
+    step.kind === "read" &&
+    Boolean(rowsOf(step)) &&
+    first.some((one) => one.step.text === step.text && rowsOf(one.step) === 0 && step.digest === one.step.digest);
+  const lookup = last.find(isFound);
+  const write = last.findLast((one) => isLasting(one) && isAt(one, route.places.slice(0, 1)));
+  if (!lookup || !write || write.step.at < lookup.step.at || route.damage !== "undone-state") return undefined;
+  return {
+    id: "skip-what-is-done",
+    about: write.step,
+    title: "let a repeat leave the state as it is",
+    text: "When the request is known, respond with a success and return before this write.",
+    facts: [`The repeat finds the first request with ${quoted(lookup)}, and still changes ${worst?.column}.`],
+    notes: [note(lookup.step, () => "this finds the first request")],
+  };
+}
+
+/** The store has told the second request that it is late, and that request goes on. */
+export function ignoredGuard({ statements, effects, violation, group, route }: Seen): Repair | undefined {
+  // An insert that only makes sure that a row exists, such as that of a customer, guards nothing.
+  const receipts = writesOnce(group)
+    .filter((change) => change.kind === "insert" && !route.places.includes(change.place))
+    .filter((change) => isInbox(group, change.place) || amountIn(group, { change, side: "extra" }) !== undefined)
+    .map(({ place }) => place);
+  const isGuard = (one: Statement): boolean =>
+    isWrite(one) &&
+    rowsOf(one.step) === 0 &&
+    (one.step.hasKey === true || /^(update|delete) /.test(one.step.text) || isAt(one, receipts));
+  const isLate = (guard: Statement): boolean =>
+    statements.some((one) => one.step.text === guard.step.text && isLasting(one) && !isSameActor(one, guard));
+  const guard = statements.find(
+    (one) => isGuard(one) && isLate(one) && effects.some((effect) => isSameActor(effect, one)),
+  );
+  if (guard === undefined || violation.harm !== "twice") return undefined;
+  return {
+    id: guard.step.hasKey ? "atomic-claim" : "guard-the-write",
+    about: guard.step,
+    title: "go on only if this statement has changed a row",
+    text: "Run it before any other write or call. If it changes no row, another request has the work: roll back, and replay or refuse.",
+    facts: [`${quoted(guard)} changes no row for the second request, which still does the work.`],
+    notes: [note(guard.step, () => "this changes nothing, but the request still does its work")],
+  };
+}
+
+/** A second replica does not know the key, and no statement looks for it. */
+export function keysInMemory({ trial, last, effects }: Seen): Repair | undefined {
+  if (!trial.end.needsTwoReplicas || last.some(({ step }) => step.hasKey)) return undefined;
+  return {
+    id: "share-keys",
+    about: effects.at(-1)?.step,
+    title: "keep the keys where every process sees them",
+    text: "Store the key in a database, under a unique index, before the work or in its transaction. Memory is also lost in each restart.",
+    facts: ["A repeat to the same replica is safe. A repeat to another one takes effect again."],
+  };
+}
+
+export function unrecordedRequest({ group, trial, violation, first, last }: Seen): Repair | undefined {
+  const again = last.find((one) => isLasting(one) && first.some(({ step }) => step.text === one.step.text));
+  const isLookup = (one: Statement): boolean =>
+    one.step.kind === "read"
+      ? one.step.hasKey === true
+      : one.step.writes.length > 0 && (!isChange(one) || /\b(do update|on duplicate)\b/.test(one.step.text));
+  const isAccepted = trial.end.responses.every(({ reading }) => reading === "success");
+  if (!again || violation.harm !== "twice" || trial.sent.length < 2 || !isAccepted || last.some(isLookup))
+    return undefined;
+  const onceBy = group.restored.onceBy[group.name];
+  const id =
+    onceBy === "event" ? "the id of the event" : onceBy === "header" || onceBy === "field" ? "the key" : undefined;
+  return (
+    id && {
+      id: "recognise-retries",
+      about: again.step,
+      title: `record ${id}, and skip the work if it is there`,
+      text: `Insert ${id} under a unique index, in the transaction of the first write. Go on only if that added a row. A null conflicts with nothing.`,
+      facts: [`No statement of the repeat finds ${id}, and it commits ${quoted(again)} again.`],
+    }
+  );
+}
+
+/** Without a key, only the state of its object can tell a request that its work is done. */
+export function unguardedRepeat({ group, first, last, effects, violation }: Seen): Repair | undefined {
+  const isOfLast = (one: Deed): boolean => last.some((own) => isSameActor(own, one));
+  const again = effects.find(isOfLast);
+  const onceBy = group.restored.onceBy[group.name];
+  if (again === undefined || violation.harm !== "twice" || (onceBy !== undefined && onceBy !== "owner"))
+    return undefined;
+  const setsState = (one: Statement): boolean =>
+    isLasting(one) && /^update .*\bset .*(status|state)\w* ?=/.test(one.step.text);
+  const update = first.find(setsState);
+  const read = last.find(
+    ({ step }) =>
+      step.at < again.step.at && rowsOf(step) && step.reads.some((one) => update?.step.writes.includes(one)),
+  );
+  if (update && read)
+    return {
+      id: "skip-what-is-done",
+      about: read.step,
+      title: "return early if the state shows that the work is done",
+      text: "Check the state after this read, under a lock of its row, and before any write or call.",
+      facts: [`The first request commits ${quoted(update)}. The repeat reads that row, and does the work again.`],
+      notes: [note(read.step, (stepOf) => `this reads the state that ${stepOf(update.step)} has set`)],
+    };
+  if (onceBy !== "owner") return undefined;
+  return {
+    id: "recognise-retries",
+    about: again.step,
+    title: "give each request a key, and skip the work if it is known",
+    text: "Let the client send an `Idempotency-Key`, or put a random token into the form. Insert it under a unique index, in the transaction of this write.",
+    facts: ["The request has no key, so a repeat looks like a new request."],
+  };
+}

@@ -1,0 +1,73 @@
+/** What each rule for a repair gets, and what it gives. */
+import { shortStatement } from "../../../core/short-statement.ts";
+import type { Recorded } from "../../../model/run/history.ts";
+import type { TracedStatement, TracedStep } from "../../../model/run/trace.ts";
+import { isPattern } from "../../../model/run/writes.ts";
+import { deedsOf } from "../../../report/trace/deeds.ts";
+import { type Deed, isAt, isLasting, isStatement, type Remark } from "../../../report/trace/timeline.ts";
+import { cleanOf } from "../../judge/right-ends.ts";
+import type { FailedTrial } from "../failed-trial.ts";
+
+export type Statement = Deed<TracedStatement>;
+
+export interface Seen extends FailedTrial {
+  readonly deeds: readonly Deed[];
+  readonly statements: readonly Statement[];
+  /** The statements of the first request, and of the last one. */
+  readonly first: readonly Statement[];
+  readonly last: readonly Statement[];
+  /** The committed writes and the calls at the places that end wrong. */
+  readonly effects: readonly Deed[];
+  /** The request makes no call, and writes to one database. */
+  readonly fitsTransaction: boolean;
+}
+
+export interface Repair {
+  readonly id: string;
+  readonly title: string;
+  readonly text: string;
+  readonly facts: string[];
+  /** The step whose code must change. */
+  readonly about: TracedStep | undefined;
+  /** For the trace. */
+  readonly notes?: readonly Remark[];
+  /** The write that loses an update. Other routes that reach its line have the same defect. */
+  readonly sharedStep?: TracedStep;
+}
+
+const QUOTED_CHARACTERS = { wanted: 100, most: 200 };
+
+export function seenIn(failed: FailedTrial): Seen {
+  const { history, group, trial, route } = failed;
+  const { trace, attempts } = history;
+  const deeds = deedsOf(history, trace?.steps ?? [], attempts);
+  const statements = deeds.filter(isStatement);
+  const madeBy = (request: Recorded | undefined) =>
+    statements.filter(({ makers }) => makers.length === 1 && makers[0] === request);
+  const { changes = [] } = cleanOf(group, [group.name])?.end ?? {};
+  return {
+    ...failed,
+    deeds,
+    statements,
+    first: madeBy(attempts[0]),
+    last: madeBy(attempts.at(-1)),
+    effects: deeds.filter((one) => isLasting(one) && isAt(one, route.places)),
+    fitsTransaction:
+      trial.hasOneDatabase === true &&
+      changes.every(({ kind, place }) => kind !== "call" && !isPattern(place) && !place.includes(":")),
+  };
+}
+
+export function quoted({ step }: Statement): string {
+  return `\`${shortStatement(step.text, QUOTED_CHARACTERS.wanted, QUOTED_CHARACTERS.most)}\``;
+}
+
+export function tablesOf({ step }: Statement): readonly string[] {
+  return [...step.reads, ...step.writes];
+}
+
+/** When others could see it. */
+export function committedAt({ step, end }: Deed): number {
+  const isOpen = end === undefined && step.type === "statement" && step.staysOpen;
+  return isOpen ? Infinity : ((end ?? step).endedAt ?? Infinity);
+}

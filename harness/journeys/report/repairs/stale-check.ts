@@ -1,0 +1,84 @@
+/** Chooses, among the stale reads of a race, the one on which its request has decided. */
+import { byRanks } from "../../../core/by-ranks.ts";
+import { lineText } from "../../../core/source-line.ts";
+import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { isIncrement, type StaleRead, staleReads } from "../../../report/trace/stale-reads.ts";
+import { isAt, isLasting, isSameActor, rowsOf } from "../../../report/trace/timeline.ts";
+import { isSurplus } from "../../judge/differences.ts";
+import { writesOnce } from "../../judge/right-ends.ts";
+import { isRecord } from "../../judge/roles/roles.ts";
+import type { Seen, Statement } from "./seen.ts";
+
+export interface StaleCheck extends StaleRead {
+  /**
+   * `overwrite`: the request writes back what it has read. `absence`: it finds no row, and inserts one. `sum`: it
+   * counts or adds up rows. `state`: it checks one row. `other`: none of these is certain.
+   */
+  readonly kind: "overwrite" | "absence" | "sum" | "state" | "other";
+  /** The later write of the same request to that table. */
+  readonly write: Statement | undefined;
+}
+
+/** A trace leaves out a long list of columns, and then only the subquery shows a count. */
+const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by\b/;
+
+export function staleCheckIn(seen: Seen): StaleCheck | undefined {
+  const { plan } = seen.trial;
+  const isLimit = plan !== undefined && isRaceForLimit(plan);
+  const all = staleReads(seen.deeds).map((one) => checkOf(seen, one, isLimit));
+  const order = isLimit ? ["overwrite", "sum", "state"] : ["overwrite", "absence", "state", "sum"];
+  const [best = []] = order.map((kind) => all.filter((one) => one.kind === kind)).filter((some) => some.length > 0);
+  if (best.length > 0) return likeliest(best);
+  const written = all.filter(({ write }) => write !== undefined);
+  const rest = written.length > 0 ? written : all;
+  return new Set(rest.map(({ read }) => read.step.text)).size === 1 ? likeliest(rest) : undefined;
+}
+
+function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: boolean): StaleCheck {
+  const { read, missed } = stale;
+  const mayBeOwn = (one: Statement): boolean => isSameActor(one, read) || read.makers.length > 1;
+  const own = statements.filter(
+    (one) => isLasting(one) && mayBeOwn(one) && one.step.at > read.step.at && isAt(one, read.step.reads),
+  );
+  const isWrong = (side: string): boolean => wrong.some((one) => one.side === side && isAt(missed, [one.change.place]));
+  const isOfEffect = writesOnce(group).some(
+    (change) => isAt(missed, [change.place]) && !isRecord(group, { change, side: "extra" }),
+  );
+  const update = own.find((one) => !one.step.text.startsWith("insert") && isAt(one, missed.step.writes));
+  const isSet = update !== undefined && !isIncrement(update) && Boolean(rowsOf(read.step) ?? 1);
+  const [worst] = wrong;
+  // A lost update leaves too little. Too much shows that another check has let both requests pass.
+  const isOverwritten =
+    isSet &&
+    worst?.side === "other" &&
+    !isSurplus(worst) &&
+    update.step.writes.includes(baseNameOf(worst.change.place));
+  const isInserted = missed.step.text.startsWith("insert");
+  const found = { ...stale, write: update ?? own[0] };
+  if (isOverwritten) return { ...found, kind: "overwrite" };
+  // A service may also count the rows that it gets.
+  const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
+  if (isInserted && isWrong("extra") && isCount) return { ...found, kind: "sum" };
+  if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...found, kind: "absence" };
+  if (isSet && (isOfEffect || isWrong("other"))) return { ...found, kind: "state" };
+  return { ...found, kind: "other" };
+}
+
+function likeliest(checks: readonly StaleCheck[]): StaleCheck | undefined {
+  return checks.toSorted((one, other) => byRanks(costsOf(one), costsOf(other)))[0];
+}
+
+function costsOf({ kind, read: { step }, write }: StaleCheck): readonly number[] {
+  const isElsewhere = Number(step.transaction !== write?.step.transaction);
+  if (kind === "overwrite") {
+    // An earlier read may only check the owner. The value comes from the read nearest to the write, in the code and in time.
+    const callers = write?.step.source?.map(lineText) ?? [];
+    const shared = (step.source ?? []).filter((line) => callers.includes(lineText(line)));
+    return [-shared.length, isElsewhere, -step.at];
+  }
+  if (kind !== "absence" && kind !== "sum") return [isElsewhere];
+  // A check is seldom sorted or joined.
+  const isList = kind === "sum" && !AGGREGATE.test(step.text);
+  return [Number(isList), isElsewhere, Number(/\border by\b/.test(step.text)), Number(step.reads.length > 1)];
+}

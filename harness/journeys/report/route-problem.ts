@@ -1,0 +1,165 @@
+/** The headline of a failed trial: what happened to a person, on which occasion, and the figures that show it. */
+
+import { routeAt } from "../../model/run/outbound.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isRaceForLimit } from "../../model/run/trial-plan.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import { resourceNameOf, rowNameOf } from "../../report/failures/resource-name.ts";
+import { isSurplus } from "../judge/differences.ts";
+import { amountIn } from "../judge/roles/rank.ts";
+import { amountsOf, wordsOf } from "../judge/route-tallies.ts";
+import { hasPassedLimit, hasSuccess, hasTwoWinners, type Outcome } from "./outcome.ts";
+
+const FAULTS = {
+  "write-refused": "a database error",
+  "call-failed": "a failed call",
+  kill: "a crash",
+  "reply-lost": "a lost reply",
+  "response-lost": "a lost response",
+};
+
+const OF_RESPONSES: Partial<Record<ViolationKind, string>> = {
+  "refused-despite-effect": "the work is done, but the user is never told so",
+  "valid-request-refused": "the user cannot finish, because every retry is refused",
+  "refused-after-partial-effect": "the user is left with half of the work, and every retry is refused",
+  "several-results": "the user got two different results for one key",
+  "server-error": "the user got a server error",
+};
+
+/** By the path of the call. */
+const OF_SECOND_CALLS = [
+  [/refund|payout|transfer|withdraw|disburse/i, "money was paid out twice"],
+  [/charge|payment|capture|debit/i, "the user was charged twice"],
+  [/mail|sms|message|notif/i, "the user got a message twice"],
+] as const;
+
+export function problemOf(outcome: Outcome): string {
+  const { trial, assessment, kind, worst } = outcome;
+  if (kind === "not-refused") return ofUsedKey(outcome);
+  const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";
+  return `${whatHappened(outcome)} ${occasionOf(outcome)}${repeat}${worst ? ` (${figuresOf(outcome, worst)})` : ""}`;
+}
+
+function ofUsedKey({ group, trial, keyUse }: Outcome): string {
+  const name = resourceNameOf(group.restored.route.split(" ")[1] ?? "");
+  const thing = name === "operation" ? "result" : name;
+  switch (keyUse?.by) {
+    case "user": {
+      const [first, second] = trial.end.responses.map(({ ids }) => JSON.stringify(ids));
+      return second !== undefined && first !== second
+        ? "the second user got a success for the first user's key, and nothing was done"
+        : `the second user got the first user's ${thing}, because both sent the same key`;
+    }
+    case "object":
+      return "the user got a success, but nothing was done, because the key was used for another object";
+    case "route":
+      return `the user got a success, but nothing was done, because ${keyUse.route} had used the key`;
+    default:
+      return `the user sent another ${keyUse?.field ?? "request"} with the same key and got a success, but nothing was done`;
+  }
+}
+
+function whatHappened(outcome: Outcome): string {
+  const { kind, worst } = outcome;
+  if (hasPassedLimit(outcome)) return "a user got past a limit";
+  if (hasTwoWinners(outcome)) return "both requests succeed where only one may,";
+  if (worst && isRefusedAtLimit(outcome.trial)) return `a refused request still changed ${siteOfDifference(worst)}`;
+  const ofResponse = OF_RESPONSES[kind];
+  if (ofResponse !== undefined || worst === undefined) return ofResponse ?? "the user got a wrong response";
+  if (worst.change.kind === "call") return ofCall(outcome, worst);
+  return worst.side === "other" ? ofCell(outcome, worst) : ofRow(outcome, worst);
+}
+
+function ofCall(outcome: Outcome, { change, side }: StateDifference): string {
+  const { dependency } = routeAt(change.place);
+  if (side === "missing") return `${despiteSuccess(outcome)}${dependency} was never called`;
+  if (side === "other") return `${dependency} got a wrong value`;
+  if (countIn(outcome, change.place) === 0) return `${dependency} got a call that was not due`;
+  return OF_SECOND_CALLS.find(([path]) => path.test(change.place))?.[1] ?? `${dependency} did the work twice`;
+}
+
+function ofCell(outcome: Outcome, worst: StateDifference & { side: "other" }): string {
+  const { change, column, found, due, laterBy } = worst;
+  const [site, was] = [siteOfDifference(worst), change.was?.[column]];
+  if (change.kind === "insert") return `the user got a wrong ${site}`;
+  if (laterBy === undefined && !(isNumeric(found) && isNumeric(due)))
+    return `an accepted change of ${site} ${was === undefined || was === found ? "is lost" : "was undone"}`;
+  if (isSurplus(worst)) return `${askedOnce(outcome) ?? ""}${site} changed ${isDoubled(worst) ? "twice" : "too much"}`;
+  const successes = outcome.trial.end.responses.filter(({ reading }) => reading === "success");
+  return successes.length > 1 && !outcome.trial.fault
+    ? `two requests got a success, but one change of ${site} is lost`
+    : `${despiteSuccess(outcome)}a change of ${site} is lost`;
+}
+
+function ofRow(outcome: Outcome, { change, side }: StateDifference): string {
+  const name = rowNameOf(change.place);
+  if (change.kind === "delete")
+    return side === "extra" ? `the ${name} was deleted` : `${despiteSuccess(outcome)}the ${name} was not deleted`;
+  if (side === "missing") return `${despiteSuccess(outcome)}the ${name} was not stored`;
+  const once = askedOnce(outcome);
+  return once && countIn(outcome, change.place) > 0 ? `${once}the ${name} was made twice` : `an extra ${name} was made`;
+}
+
+/** Undefined: several requests may rightly take effect. */
+function askedOnce({ group: { name, restored }, assessment }: Outcome): string | undefined {
+  if (assessment.clean.sent.length > 1) return undefined;
+  if (restored.isScheduled) return "the work was due once, and ";
+  return restored.onceBy[name] === "event" ? "the event happened once, and " : "the user asked once, and ";
+}
+
+function despiteSuccess(outcome: Outcome): string {
+  const { name, restored } = outcome.group;
+  if (!hasSuccess(outcome)) return "";
+  return restored.onceBy[name] === "event" ? "the event was acknowledged, but " : "the user got a success, but ";
+}
+
+function isDoubled({ change, column, found, due, laterBy }: StateDifference & { side: "other" }): boolean {
+  const was = Number(change.was?.[column] ?? 0);
+  return laterBy !== undefined || Math.abs((Number(found) - was) / (Number(due) - was) - 2) < 0.001;
+}
+
+function countIn({ assessment }: Outcome, place: string): number {
+  return assessment.clean.end.changes.filter((one) => one.place === place).length;
+}
+
+function figuresOf(outcome: Outcome, worst: StateDifference): string {
+  const { what, found, expected } = amountsOf(worst, outcome.assessment);
+  const namesSite = whatHappened(outcome).includes(what);
+  if (worst.side === "other") return `${namesSite ? "" : `${what} is `}${found}, not ${expected}`;
+  const column = amountIn(outcome.group, worst);
+  const amount = column === undefined ? "" : `, ${column.replace(/^body\//, "")} ${worst.change.cells[column]}`;
+  const things = what.replace("the number of ", "");
+  return `${found} ${found === "1" ? things.replace(/s (?=in|to)/, " ") : things}, not ${expected}${amount}`;
+}
+
+function occasionOf({ trial, partner, keyUse }: Outcome): string {
+  const { kind, fault, end, sent, plan } = trial;
+  if (fault) {
+    const isOfRedis = fault.id === "write-refused" && fault.place?.startsWith("redis");
+    return `after ${isOfRedis ? "a Redis error" : FAULTS[fault.id]}${momentOf(trial)}`;
+  }
+  if (end.hasExpired) return `when ${end.isInJob ? "its job" : "it"} pauses until a lease expires`;
+  if (isRefusedAtLimit(trial)) return "at a limit";
+  if (kind === "repeat") return plan?.start ? "after a late repeat" : "after a repeat";
+  if (keyUse?.by === "payload") return `when the key comes with another ${keyUse.field}`;
+  if (kind === "variation") return `when another ${keyUse?.by === "user" ? "user" : "request"} sends the key`;
+  if (kind === "early") return `when ${partner ?? "its event"} comes early`;
+  if (kind === "order") return `when it comes after ${partner ?? "a later event"}`;
+  if (partner) return `in a race with ${partner}`;
+  if (end.isInJob || sent.length === 1) return "in a race of its job";
+  return new Set(sent).size > 1 ? "when two requests race" : "in a race with its duplicate";
+}
+
+/** Work after the response is a job only if a worker or a poll has found it. */
+function momentOf({ end, trace }: ConfirmedTrial): string {
+  if (!end.isInJob) return "";
+  const isOfJob = (trace?.steps ?? []).some(
+    (step) => step.worker !== undefined || (step.type === "statement" && step.isBackground && step.kind === "write"),
+  );
+  return isOfJob || trace === undefined ? " in its job" : " that follows the response";
+}
+
+function isRefusedAtLimit({ kind, plan }: ConfirmedTrial): boolean {
+  return kind === "repeat" && plan !== undefined && isRaceForLimit(plan);
+}

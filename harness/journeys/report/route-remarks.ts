@@ -1,0 +1,75 @@
+/** What the trace of a journey's trial points out. */
+import type { TracedStatement } from "../../model/run/trace.ts";
+import type { FailedRoute } from "../../report/reported-route.ts";
+import type { Case } from "../../report/trace/case.ts";
+import {
+  hasSameValues,
+  isSameStep,
+  leftByFailure,
+  repeatedCall,
+  wrongSteps,
+} from "../../report/trace/keyless-remarks.ts";
+import {
+  type Deed,
+  isAt,
+  isCall,
+  isLasting,
+  isSameActor,
+  isSql,
+  isStatement,
+  mark,
+  placeOf,
+  type Remark,
+} from "../../report/trace/timeline.ts";
+import { outsideWrites } from "../../report/trace/transaction-notes.ts";
+
+/** The repair adds a note on the step to change. */
+export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[] {
+  const isLeft = route.disturbance === "fault" && found.violation.harm !== "twice";
+  const outside = outsideWrites(found, (write) => isSql(write) && isAt(write, route.places));
+  return [...marksOf(found, route), ...(isLeft ? leftByFailure(found) : []), ...outside];
+}
+
+function marksOf(found: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
+  const { kind } = found.violation;
+  const there = wrongSteps(found).filter(
+    (one) => isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
+  );
+  const ofColumn = there.filter((one) => isStatement(one) && one.step.text.split(/\W+/).includes(column ?? " "));
+  const steps = ofColumn.length > 0 ? ofColumn : there;
+  const redone = kind === "extra-effect" ? redoneAfterError(found.own, places.slice(0, 1)) : undefined;
+  if (redone) return [mark(redone.step, () => "the request has committed this transaction before its error too")];
+  const [last, response] = [steps.at(-1), found.victims.at(-1)];
+  const success = found.victims.find(({ outcome }) => outcome.kind === "responded" && outcome.status < 400);
+  if (kind === "missing-effect" || (kind === "wrong-final-state" && last === undefined))
+    return success ? [mark(success, () => `a success, although the work in ${places[0]} is not done`)] : [];
+  if (kind !== "extra-effect" && kind !== "wrong-final-state")
+    return response ? [mark(response, () => "the last response that the client gets")] : [];
+  if (last === undefined) return [];
+  const first = steps.find(
+    (one) =>
+      one !== last && isSameStep(one, last) && ((isCall(one) && disturbance !== "race") || hasSameValues(one, last)),
+  );
+  if (first === undefined || kind !== "extra-effect")
+    return [
+      mark(
+        last.step,
+        () =>
+          `the last ${isCall(last) ? "call to" : isOfNewRows ? "insert into" : "write to"} ${places[0]}${ofColumn.length > 0 ? `.${column}` : ""}`,
+      ),
+    ];
+  if (isCall(first) && isCall(last)) return repeatedCall(first.step, last.step);
+  return [mark(last.step, (stepOf) => `written a second time: ${stepOf(first.step)} has the same values`)];
+}
+
+/** The write at one of these places, in a transaction that one request commits both before and after an error. */
+export function redoneAfterError(deeds: readonly Deed[], places: readonly string[]): Deed<TracedStatement> | undefined {
+  const statements = deeds.filter(isStatement);
+  const error = statements.find(({ step, makers }) => step.hasFailed && makers.length === 1);
+  if (error === undefined) return undefined;
+  const writes = statements.filter((one) => isLasting(one) && isSameActor(one, error));
+  const textsOf = (write: Deed<TracedStatement>): string =>
+    writes.flatMap(({ step }) => (step.transaction === write.step.transaction ? step.text : [])).join();
+  const before = writes.filter(({ step }) => step.at < error.step.at).map(textsOf);
+  return writes.find((one) => one.step.at > error.step.at && isAt(one, places) && before.includes(textsOf(one)));
+}

@@ -1,0 +1,107 @@
+/** Records each journey of the target file, and makes a group of each of its requests that writes. */
+
+import { addAbortListener } from "node:events";
+import type { RestoredGroup } from "../model/run/related.ts";
+import { TrialTraces } from "../runner/trace/trial-traces.ts";
+import type { RelatedStep } from "../runner/trials/related/group-run.ts";
+import type { TrialTools } from "../runner/trials/trial.ts";
+import { RestorableTarget } from "./play/restorable-target.ts";
+import type { JourneyRequest } from "./record/journey-requests.ts";
+import { TestFailure } from "./record/record-test.ts";
+import { playRecipe } from "./trials/chosen-trials.ts";
+import { withQuestionedLines } from "./trials/journey-lines.ts";
+import { KeyChecks } from "./trials/keys/key-checks.ts";
+import { unchosenInWords } from "./trials/phases.ts";
+import { Agenda } from "./trials/schedule/agenda.ts";
+import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
+import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
+import { JourneyRun } from "./trials/schedule/journey-run.ts";
+import { cureByRestarts } from "./trials/schedule/restart-cure.ts";
+import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
+import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
+import { Tiers } from "./trials/schedule/tiers.ts";
+
+export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
+  const { only, chosen } = step;
+  const isQuick = step.isQuick ?? false;
+  const { stage, scenario } = tools;
+  await using target = await RestorableTarget.open(stage);
+  using traces = new TrialTraces(stage, only?.trials);
+  const restless = await target.listen();
+  traces.endIdleTime();
+  const start = await target.checkpoint();
+  const choice = new ChosenRoutes(chosen);
+  using keyChecks = new KeyChecks(stage, chosen?.scenarios);
+  const groups: RestoredGroup[] = [];
+  const journeys = Object.entries(stage.target.file.journeys ?? {});
+  let isUsed = false;
+  const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
+    if (isUsed) await target.restore(start, { restarts: true });
+    isUsed = true;
+    const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, chosen?.scenarios));
+    for (const text of unchosenInWords(chosen?.scenarios)) journey.omitted.add(text);
+    if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
+    if (restless.length > 0)
+      journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
+    const further = new FurtherEnvironments(journey, isQuick);
+    const records = () =>
+      journey.listed.map((route) =>
+        withQuestionedLines(traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey)), route.run),
+      );
+    let isSaved = false;
+    const save = (own: readonly RestoredGroup[]): void => {
+      if (isSaved) return;
+      isSaved = true;
+      const others = further.groups;
+      for (const one of own) {
+        const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
+        groups.push(group);
+        stage.journal.record({ type: "related", at: stage.now(), scenario, group });
+      }
+    };
+    // An interrupted run does not wait for a trial or an environment that ends slowly.
+    using _ = addAbortListener(stage.signal, () => save(records()));
+    let isDone = false;
+    try {
+      if (chosen?.isSurvey) await survey(journey);
+      else if (only) await playRecipe(journey, only, stage);
+      else {
+        // The snapshot tells the number of routes before the recording does.
+        if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
+        await journey.begin(isWanted, (routes) => further.growFor(routes));
+        await new Tiers(journey, isQuick).playAll();
+      }
+      isDone = !chosen?.isSurvey;
+    } finally {
+      const own = records();
+      await further.end(isDone);
+      save(own);
+    }
+    if (!only && !chosen?.routes && journey.routes.size === 0 && !choice.spares.has(name)) throw noWriter(name, target);
+  };
+  for (const one of journeys)
+    if (!only || groups.length === 0) await runOne(one, (request) => choice.wants(one[0], request));
+  choice.check(groups.map(({ restored }) => restored.route));
+  // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
+  for (const one of journeys.filter(([name]) => choice.spares.has(name)))
+    if (groups.every(({ restored }) => restored.answer === "untested"))
+      await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
+  // An inconclusive scenario may run again in this environment.
+  await target.restore(start);
+}
+
+/** Learns what each repeat does, and runs no trial. */
+async function survey(journey: JourneyRun): Promise<void> {
+  await cureByRestarts(journey, await journey.record(() => true));
+  compareWithSnapshot(journey.routes.values(), journey.file);
+}
+
+function noWriter(journey: string, { unrestored }: RestorableTarget): TestFailure {
+  const fix =
+    unrestored[0] ??
+    "give the service a store of the run, such as ${postgres} in start.env, and let the test create something";
+  return new TestFailure(
+    "not-ready",
+    `journeys.${journey}: no request of the test wrote to a store or called a dependency: ${fix}`,
+  );
+}

@@ -1,0 +1,63 @@
+/** Plays the trials of a recipe. Its requests are found by their names, because each recording has other ids. */
+import { Failure } from "../../core/fail.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { membersIn } from "../../plan/trials/trial-steps.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
+import { type JourneyRoute, join } from "./journey-route.ts";
+import { tryAll } from "./own-trials.ts";
+import { siblingsOf } from "./requests/siblings.ts";
+import { aimedAt, asOtherUsers, withOtherFields, withUsedKeys } from "./requests/variants.ts";
+import type { JourneyRun } from "./schedule/journey-run.ts";
+import { cureByRestarts } from "./schedule/restart-cure.ts";
+import { prepareSeries } from "./series.ts";
+
+/** For `again --keep`. */
+export interface KeptStage extends Stage {
+  /** Called while the stores have the end of the trial. The checkpoints are kept until it resolves. */
+  readonly keep?: (playAgain: () => Promise<void>) => Promise<void>;
+}
+
+export async function playRecipe(
+  journey: JourneyRun,
+  { group, trials }: NonNullable<RelatedStep["only"]>,
+  { keep }: KeptStage,
+): Promise<void> {
+  await cureByRestarts(journey, await journey.record(({ name }) => name === group));
+  const route = journey.routes.get(group);
+  if (route === undefined || route.run.facts.notTested) return;
+  const { run } = route;
+  await prepare(route, trials);
+  if (keep === undefined) {
+    for (const plan of trials) if ((await run.confirm(plan)) === null) run.missedTrials.add(plan.words);
+    return;
+  }
+  // Clean plays follow a failure only while it is new. The copy is not shown.
+  await tryAll(run, structuredClone(trials));
+  await tryAll(run, trials);
+  await keep(() => tryAll(run, trials));
+}
+
+/** Finds the checkpoints and the other requests of the trials. */
+async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
+  const { request, run, all } = route;
+  const known = [
+    ...all,
+    ...all.flatMap((other) => aimedAt(request, other) ?? []),
+    (await siblingsOf(route))?.(1) ?? request,
+    ...asOtherUsers(request, all),
+    ...(request.key ? [...withOtherFields(request), ...withUsedKeys(request, all)] : []),
+  ];
+  const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
+    const found = some.find((one) => one.name === name);
+    if (found === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
+    return found;
+  };
+  for (const plan of plans) {
+    const { start, story, steps, expects = [] } = plan;
+    if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
+    else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
+    for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
+    for (const sequence of expects) await run.plays.of(sequence, plan);
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * Puts each keyed route into the situations of its contract. Their attempts go into the history under the ids of their
+ * scenarios, where the invariants of operations judge them. Without a contract, the plays only show what the service does.
+ */
+import type { KeyCheck, KeySituation, RouteKey } from "../../../model/run/key-checks.ts";
+import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import { keyAt } from "../../record/once-evidence.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { malformedKey, missingKey, similarKeys, suffixedKeys } from "./form-scenarios.ts";
+import { acceptsFreshKey, replays } from "./key-experiments.ts";
+import { placeInWords } from "./key-place.ts";
+import type { KeyedRoute } from "./key-play.ts";
+import type { KeyScenario } from "./key-scenario.ts";
+import {
+  changedField,
+  correctedRequest,
+  invalidAtOnce,
+  otherPayload,
+  otherPayloadInFlight,
+} from "./payload-scenarios.ts";
+import {
+  afterDecline,
+  afterFailure,
+  inFlight,
+  internalHeaders,
+  lease,
+  longResponse,
+  otherSpelling,
+  retention,
+  retry,
+} from "./retry-scenarios.ts";
+import { otherCaller, otherQuery, otherRoute } from "./scope-scenarios.ts";
+
+const SCENARIOS: readonly KeyScenario[] = [
+  ...[retry, inFlight, otherSpelling, longResponse, internalHeaders],
+  ...[otherPayload, otherPayloadInFlight, changedField, correctedRequest, invalidAtOnce],
+  ...[missingKey, malformedKey, similarKeys, suffixedKeys],
+  ...[otherCaller, otherRoute, otherQuery],
+  ...[afterFailure, afterDecline, lease, retention],
+];
+
+export class KeyChecks implements Disposable {
+  readonly #stage: Stage;
+  readonly #choice: ScenarioChoice | undefined;
+  /** By route. Of its several requests in a test, the first with a key stands for all. */
+  readonly #ofRoutes = new Map<string, { readonly name: string; readonly checks: KeyCheck[]; notChecked?: string }>();
+  readonly #started = new Set<KeySituation>();
+  /** Why a promised scenario did not run on a route. */
+  readonly #skipped = new Map<KeySituation, string>();
+
+  /** Without a choice, no route gets these checks. */
+  constructor(stage: Stage, choice: ScenarioChoice | undefined) {
+    this.#stage = stage;
+    this.#choice = choice;
+  }
+
+  /** Undefined: another request stands for its route, or it has no key. */
+  of({ request }: JourneyRoute): RouteKey | undefined {
+    const { name, ...key } = this.#ofRoutes.get(request.route) ?? { name: undefined, checks: [] };
+    return name === request.name ? key : undefined;
+  }
+
+  /** After a new recording, it goes on with the scenarios that the route lacks. */
+  async play(route: JourneyRoute, { withFaults }: { readonly withFaults: boolean }): Promise<void> {
+    const keyed = this.#choice && keyedRoute(route);
+    const checks = keyed && (await this.#checksOf(keyed));
+    if (keyed === undefined || checks === undefined) return;
+    const { contract, run } = keyed;
+    const lacksReplays = run.hasFailed("repeat") && !(await replays(keyed));
+    for (const scenario of SCENARIOS.filter(({ injectsFault = false }) => injectsFault === withFaults)) {
+      const { id } = scenario;
+      const isPromised = contract !== undefined && scenario.isPromised(contract);
+      const isDue = (isPromised || scenario.isAlwaysShown) && isChosen([id], this.#choice);
+      if (!isDue || checks.some((one) => one.scenario === id)) continue;
+      const hasFailed =
+        (lacksReplays && !scenario.hasNoRepeat) || (scenario.families ?? []).some((one) => run.hasFailed(one));
+      const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);
+      const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
+      // An expired token would look like a refusal.
+      if ("got" in seen && seen.got.includes("401")) await run.control();
+      checks.push({ scenario: id, ...seen });
+      const reason = "notChecked" in seen ? seen.notChecked : hasFailed && "a trial of this kind has failed";
+      if (isPromised && reason) this.#skipped.set(id, `${route.request.route}: ${reason}`);
+    }
+  }
+
+  /** Those so far. Undefined: it cannot get any, or another request stands for its route. */
+  async #checksOf(keyed: KeyedRoute): Promise<KeyCheck[] | undefined> {
+    const { name, route } = keyed.request;
+    const known = this.#ofRoutes.get(route);
+    if (known?.name === name) return known.notChecked === undefined ? known.checks : undefined;
+    if (known !== undefined && known.notChecked === undefined) return undefined;
+    const notChecked = await obstacleOf(keyed);
+    this.#ofRoutes.set(route, { name, checks: [], ...(notChecked && { notChecked }) });
+    return this.#checksOf(keyed);
+  }
+
+  /** Ends the scenarios in the history. */
+  [Symbol.dispose](): void {
+    const { journal, now } = this.#stage;
+    for (const id of this.#started) journal.record({ type: "scenario", at: now(), id, state: "finished" });
+    for (const [id, reason] of this.#skipped) {
+      const { title } = this.#headingOf(id);
+      if (!this.#started.has(id))
+        journal.record({ type: "scenario", at: now(), id, state: "skipped", title, reason, kind: "other" });
+    }
+  }
+
+  /** No fault of the journey reaches its plays, since each has a checkpoint of its own. So its stage is the calm one. */
+  #start({ id, exercises }: KeyScenario): KeySituation {
+    const { journal, now } = this.#stage;
+    const facts = { ...this.#headingOf(id), exercises: exercises ? [exercises] : [], stage: "calm" } as const;
+    if (!this.#started.has(id)) journal.record({ type: "scenario", at: now(), state: "started", ...facts });
+    this.#started.add(id);
+    return id;
+  }
+
+  #headingOf(id: KeySituation) {
+    const heading = this.#choice?.headings.find((one) => one.id === id);
+    if (heading === undefined) throw new Error(`there is no scenario ${id}`);
+    return heading;
+  }
+}
+
+/** The id of an event counts as a key only if the contract says so. */
+function keyedRoute(route: JourneyRoute): KeyedRoute | undefined {
+  const { key, onceBy } = route.request;
+  const isKeyed = key !== undefined && (onceBy === "header" || onceBy === "field" || hasKeyOfContract(route));
+  return isKeyed ? { ...route, key, judgedIn: () => undefined } : undefined;
+}
+
+function hasKeyOfContract({ request, contract }: JourneyRoute): boolean {
+  return contract !== undefined && keyAt(request.request, contract.key) !== undefined;
+}
+
+async function obstacleOf(route: KeyedRoute): Promise<string | undefined> {
+  const { contract, request } = route;
+  if (contract !== undefined && !hasKeyOfContract(route))
+    return `it is not in ${placeInWords(contract.key)}, where the contract has it`;
+  if (request.response.status >= 400) return `the test got ${request.response.status} there`;
+  if (await acceptsFreshKey(route)) return undefined;
+  await route.run.control();
+  return "the service refuses a copy with a new key, as it does if the key is signed";
+}

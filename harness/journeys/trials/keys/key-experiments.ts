@@ -1,0 +1,152 @@
+/**
+ * What a target file says about an operation, experiments find out about a recorded route: a valid other payload, an
+ * invalid one, another user, and the point before its effect.
+ */
+import { onceFor } from "../../../core/once-for.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import type { RestoredRun } from "../../play/restored-run.ts";
+import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
+import { join } from "../journey-route.ts";
+import { effectAlone } from "../key-trials.ts";
+import { handlerOf } from "../own-trials.ts";
+import { asOtherUsers, copyOf, withOtherFields } from "../requests/variants.ts";
+import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
+
+/** Each costs a play. */
+const CANDIDATES_MAX = 4;
+const INVALID_STATUSES = [400, 422];
+
+export async function acceptsFreshKey(route: KeyedRoute): Promise<boolean> {
+  return (await alone(route, {})).reading === "success";
+}
+
+/** Does a retry get the first response? */
+export function replays(route: KeyedRoute): Promise<boolean> {
+  return playWithKey(unjudged(route), async (play) => isReplay(await play.send(), await play.send()));
+}
+
+/** The requests with one other value that are valid, and have another effect. */
+export async function otherPayloads(route: KeyedRoute, most: number): Promise<readonly FixedRequest[]> {
+  return withOtherEffect(route, withOtherFields(route.request), most);
+}
+
+/** Values that a careless fingerprint takes for the recorded ones, although the route refuses them or acts otherwise. */
+export async function similarPayloads(route: KeyedRoute): Promise<readonly Sent[]> {
+  const fields = fieldsOf(route);
+  const found: Sent[] = [];
+  for (const [field, name] of [[fields.find(isNumber), "fraction"] as const, [fields.find(isText), "case"] as const]) {
+    if (field === undefined) continue;
+    const request = field.set(variedValue(field.value, name));
+    const effect = await effectAlone(
+      route,
+      join(route, copyOf(route.request, `with a similar ${field.name}`, request)),
+    );
+    if (effect === "other") found.push({ request, payload: { kind: "changed", field: `/${field.name}` } });
+    else if (effect === "refused") found.push({ request, payload: { kind: "invalid" } });
+  }
+  return found;
+}
+
+/** A request whose response repeats a long text. */
+export async function longPayload(route: KeyedRoute): Promise<HttpRequest | undefined> {
+  const { text } = route.request.response.body;
+  const fields = fieldsOf(route).filter((one) => isText(one) && text.includes(String(one.value)));
+  const requests = (["very-long", "long"] as const).flatMap((length) =>
+    fields.map((field) => field.set(variedValue(field.value, length))),
+  );
+  for (const request of requests.slice(0, CANDIDATES_MAX))
+    if ((await alone(route, { request })).reading === "success") return request;
+  return undefined;
+}
+
+const invalidPayloads = onceFor((_: RestoredRun) => ({}) as { found?: Promise<HttpRequest | undefined> });
+
+export function invalidPayload(route: KeyedRoute): Promise<HttpRequest | undefined> {
+  const find = async (): Promise<HttpRequest | undefined> => {
+    const fields = fieldsOf(route).toSorted((one, other) => Number(isNumber(other)) - Number(isNumber(one)));
+    for (const field of fields.slice(0, CANDIDATES_MAX)) {
+      const request = field.set(isNumber(field) ? -1 : "");
+      if (INVALID_STATUSES.includes((await alone(route, { request })).status)) return request;
+    }
+    return undefined;
+  };
+  const known = invalidPayloads(route.run);
+  known.found ??= find();
+  return known.found;
+}
+
+/** Resolves to the request of another user, or to the reason why the test has no such user. */
+export async function otherUser(route: KeyedRoute): Promise<FixedRequest | string> {
+  const others = asOtherUsers(route.request, route.all);
+  if (others.length === 0) return "the test has one user";
+  const [found] = await withOtherEffect(route, others, 1);
+  return found ?? "no other user of the test may send this request, or that changes nothing of its effect";
+}
+
+/** Does the route execute a second request right after the first? */
+export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<boolean> {
+  return playWithKey(unjudged(route), async (play) => {
+    const both = [await play.send(first), await play.send({ key: play.anotherKey() })];
+    return both.every(({ reading }) => reading === "success");
+  });
+}
+
+/** The writes and calls before the response, those of the effect first. The key is likely to be claimed by then. */
+export async function holdPoints(run: RestoredRun): Promise<readonly HandlerPoint[]> {
+  const { points } = await handlerOf(run, run.name);
+  const held = points.filter(({ at }) => at.statement && !at.isLate && !at.isImplicit && at.kind !== "read");
+  const effect = await effectPoint(run);
+  return [...new Set([...(effect?.statement ? [effect] : []), ...held.map(({ at }) => at).reverse()])];
+}
+
+/** The first write or call that is no record of a key and no log. */
+export async function effectPoint(run: RestoredRun): Promise<HandlerPoint | undefined> {
+  const { points, trial } = await run.plays.of([run.name]);
+  const { records } = run;
+  const effects = trial.end.changes.filter(({ place }) => !records.includes(place));
+  const tables = effects.map(({ place }) => baseNameOf(place));
+  const heard = points.find(
+    ({ at, tables: own }) =>
+      !at.isLate && (at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)))),
+  );
+  if (heard !== undefined || run.plays.tools.stage.running.controls.sqlite === undefined) return heard?.at;
+  // No proxy hears SQLite, so a write there is known by what it does to its table.
+  return effects.flatMap(({ place, kind }) =>
+    kind === "call" ? [] : ({ kind: "write", place, verb: kind } as const),
+  )[0];
+}
+
+/** The gate does not hear the calls to Idemproof's processor, so those may come before any point. */
+export async function mayCallFirst(run: RestoredRun, { kind }: HandlerPoint): Promise<boolean> {
+  const { points, trial } = await run.plays.of([run.name]);
+  const isUnheard =
+    trial.end.changes.some((one) => one.kind === "call") && points.every(({ at }) => at.kind !== "call");
+  return kind === "call" || isUnheard;
+}
+
+async function withOtherEffect(route: KeyedRoute, all: readonly FixedRequest[], most: number) {
+  const found: FixedRequest[] = [];
+  for (const one of all)
+    if (found.length < most && (await effectAlone(route, join(route, one))) === "other") found.push(one);
+  return found;
+}
+
+function alone(route: KeyedRoute, sent: Sent) {
+  return playWithKey(unjudged(route), (play) => play.send(sent));
+}
+
+function fieldsOf({ request, key }: KeyedRoute): readonly BodyField[] {
+  return bodyFieldsOf(request.request).filter(({ value }) => String(value) !== key);
+}
+
+function isNumber({ value }: BodyField): boolean {
+  return typeof value === "number";
+}
+
+function isText({ name, value }: BodyField): boolean {
+  return isFreeText(name, value);
+}

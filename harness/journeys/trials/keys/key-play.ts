@@ -1,0 +1,192 @@
+/**
+ * One play of a keyed route on its checkpoint, with a key of its own. Its attempts say what an operation's attempts say:
+ * whose key they use, and how their payload differs. So the invariants of operations can judge them.
+ */
+import { randomBytes } from "node:crypto";
+import { until } from "../../../environment/until.ts";
+import type { KeySituation } from "../../../model/run/key-checks.ts";
+import type { ReadResponse } from "../../../model/run/restored.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import {
+  type Attempt,
+  describe,
+  fingerprintOf,
+  type HttpRequest,
+  type Outcome,
+  sameBody,
+} from "../../../model/target/operation.ts";
+import type { Play } from "../../play/play.ts";
+import { failAt } from "../../play/play-steps.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { type JourneyRoute, join } from "../journey-route.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { copyOf } from "../requests/variants.ts";
+import { freshKey, withFreshKey, withKey } from "./key-place.ts";
+
+/** A duplicate that has no response after this time, and after twice its usual time, waits for the first request. */
+const WAITS_MS = 250;
+
+export interface KeyedRoute extends JourneyRoute {
+  readonly key: string;
+  /** Called before each play. Returns the scenario that judges it, or undefined if it only shows what the service does. */
+  readonly judgedIn: () => KeySituation | undefined;
+}
+
+/** How a request differs from the recorded one. */
+export interface Sent extends Partial<Pick<Attempt, "payload" | "caller" | "malformed" | "forged" | "condition">> {
+  /** Still with the recorded key. */
+  readonly request?: HttpRequest;
+  /** Another recorded request, in place of that of the route. */
+  readonly of?: JourneyRequest;
+  /** In place of the key of the play. */
+  readonly key?: string | null;
+}
+
+export interface Got extends ReadResponse {
+  readonly outcome: Outcome;
+}
+
+/** A play that no invariant judges. */
+export function unjudged(route: KeyedRoute): KeyedRoute {
+  return { ...route, judgedIn: () => undefined };
+}
+
+export async function playWithKey<Value>(route: KeyedRoute, work: (play: KeyPlay) => Promise<Value>): Promise<Value> {
+  const { plays } = route.run;
+  const known = new Set(plays.requests.keys());
+  const results: Value[] = [];
+  try {
+    await plays.send(sequenceTrial("clean", [route.run.name]), async (play) =>
+      results.unshift(await work(new KeyPlay(route, play))),
+    );
+    return results[0] as Value;
+  } finally {
+    // No trial has these members.
+    for (const name of plays.requests.keys()) if (!known.has(name)) plays.requests.delete(name);
+  }
+}
+
+export class KeyPlay {
+  readonly key: string;
+  readonly #route: KeyedRoute;
+  readonly #play: Play;
+  readonly #scenario: KeySituation | undefined;
+  #count = 0;
+
+  constructor(route: KeyedRoute, play: Play) {
+    this.#route = route;
+    this.#play = play;
+    this.#scenario = route.judgedIn();
+    this.key = this.anotherKey();
+  }
+
+  anotherKey(): string {
+    return freshKey(this.#route.key, randomBytes(4).toString("hex"));
+  }
+
+  /** Replicas take turns. It resolves when the service is quiet again. */
+  async send(sent: Sent = {}): Promise<Got> {
+    const got = await this.#send(sent);
+    await this.#settle();
+    return got;
+  }
+
+  async sendAtOnce(count: number, sent: Sent = {}): Promise<readonly Got[]> {
+    const play = this.#play;
+    const members = Array.from({ length: count }, () => this.#member(sent));
+    await play.send(members, 0);
+    await this.#settle();
+    return members.map((member) => this.#gotBy(member));
+  }
+
+  /** The other request comes while the first one waits at the point. Undefined: the point was not reached. */
+  async sendWhileHeld(at: HandlerPoint, other: Sent): Promise<(Got & { readonly hasWaited: boolean }) | undefined> {
+    let second: Promise<Got> | undefined;
+    let [isDone, hasWaited] = [false, false];
+    const spring = async (): Promise<"go"> => {
+      second = this.#send(other).finally(() => {
+        isDone = true;
+      });
+      // It is awaited again below, which throws its error.
+      second.catch(() => undefined);
+      hasWaited = !(await until(() => isDone, WAITS_MS + 2 * this.#route.request.tookMs));
+      return "go";
+    };
+    const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, spring });
+    await this.#send({}).finally(disarm);
+    const got = await second;
+    await this.#settle();
+    return got && { ...got, hasWaited };
+  }
+
+  /** The write at the point fails. Undefined: the point was not reached. */
+  async sendFailing(at: HandlerPoint): Promise<Got | undefined> {
+    const member = this.#member({ condition: "fails" });
+    const fault = { id: "write-refused", at } as const;
+    const isReached = await failAt(this.#play, { do: "fail", member, fault });
+    await this.#settle();
+    return isReached ? this.#gotBy(member) : undefined;
+  }
+
+  /** Sends the request, and says in words what its client got. `first`: the response to the first request. */
+  async sendAndTell(sent: Sent, first?: Got): Promise<string> {
+    const before = await this.#effects();
+    const got = await this.send(sent);
+    if (got.reading !== "success") return describe(got.outcome);
+    const { plays, name } = this.#route.run;
+    const isSame = first !== undefined && isReplay(got, first);
+    // The job of the first request may write meanwhile.
+    const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
+    if (!(isSame && hasJob) && !plays.isEqual(before, await this.#effects())) return "runs";
+    return isSame ? "the first response" : describe(got.outcome);
+  }
+
+  async #effects() {
+    const { records } = this.#route.run;
+    return (await this.#play.look()).filter(({ place }) => !records.includes(place));
+  }
+
+  async #send(sent: Sent): Promise<Got> {
+    const replica = this.#count;
+    const member = this.#member(sent);
+    await this.#play.send([member], replica);
+    return this.#gotBy(member);
+  }
+
+  #member({ of = this.#route.request, request = of.request, key = this.key, ...facts }: Sent): string {
+    const scenario = this.#scenario;
+    const own = withFreshKey(request, of.key ?? "", this.key);
+    const { payload = { kind: "original" }, caller = "first-user" } = facts;
+    this.#count += 1;
+    const attempt = scenario && {
+      ...facts,
+      scenario,
+      operation: `${scenario}/${of.route} by ${caller} with the key ${key}`,
+      endpoint: of.route,
+      key,
+      caller,
+      payload,
+      fingerprint: fingerprintOf(payload, of.route),
+    };
+    const copy = copyOf(of, `(request ${this.#count})`, key === this.key ? own : withKey(own, this.key, key));
+    return join(this.#route, { ...copy, key: key ?? undefined, ...(attempt && { attempt }) });
+  }
+
+  #gotBy(member: string): Got {
+    const { end, outcomes } = this.#play;
+    const at = end.responses.findIndex((one) => one.member === member);
+    const [response, outcome] = [end.responses[at], outcomes[at]];
+    if (response === undefined || outcome === undefined) throw new Error(`${member} has no outcome`);
+    return { ...response, outcome };
+  }
+
+  #settle(): Promise<void> {
+    const { target, quietMs } = this.#play.setting;
+    return target.settle(quietMs);
+  }
+}
+
+export function isReplay({ outcome: one }: Got, { outcome: first }: Got): boolean {
+  const haveResponses = one.kind === "responded" && first.kind === "responded";
+  return haveResponses && one.status === first.status && sameBody(one.body, first.body);
+}

@@ -1,0 +1,142 @@
+/** The same request comes again with its key: after the response, meanwhile, and after an error. */
+import { parseJson } from "../../../core/json.ts";
+import { inLayout } from "../../../core/payload-text.ts";
+import type { Seen } from "../../../model/run/key-checks.ts";
+import { describe } from "../../../model/target/operation.ts";
+import { internalHeader } from "../../../runner/sending/attempt-headers.ts";
+import { bodyTextOf, changed, headersOf } from "../../record/exact-request.ts";
+import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
+import { type KeyedRoute, playWithKey, type Sent } from "./key-play.ts";
+import { gotAll, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
+
+/** A hold before the claim of the key shows nothing, so the next point is tried. */
+const HOLDS_MAX = 3;
+/** Without a statement to hold, only a burst can meet the first request. */
+const BURST = 4;
+/** Values that make an idempotency layer skip its work, if the contract names none. */
+const FORGED_VALUES = ["true", "force"];
+
+export const retry: KeyScenario = {
+  id: "retry-after-answer",
+  exercises: "once-completed-always-completed",
+  isAlwaysShown: true,
+  isPromised: () => true,
+  play: (route) => retried(route, {}, [{}, {}]),
+};
+
+export const inFlight: KeyScenario = {
+  id: "duplicates-against-slow-handler",
+  exercises: "duplicates-get-a-promised-answer",
+  isAlwaysShown: true,
+  isPromised: ({ inFlight }) => isDocumented(inFlight.answers),
+  families: ["duplicate-race"],
+  play: (route) => meetInFlight(route, {}),
+};
+
+export const otherSpelling: KeyScenario = {
+  id: "equal-spellings",
+  exercises: "equal-requests-replay",
+  isPromised: ({ fingerprint }) => fingerprint === "canonical",
+  async play(route) {
+    const { request } = route.request;
+    const text = bodyTextOf(request);
+    if (!(parseJson(text) instanceof Object)) return { notChecked: "the request has no JSON body" };
+    const body = Buffer.from(inLayout(text, { isReversed: true, indent: "  " }));
+    return retried(route, {}, [
+      { request: changed(request, { body }), payload: { kind: "spelling", name: "reordered" } },
+    ]);
+  },
+};
+
+export const longResponse: KeyScenario = {
+  id: "long-answers",
+  exercises: "once-completed-always-completed",
+  isPromised: ({ replay }) => replay.body === "verbatim",
+  async play(route) {
+    const request = await longPayload(route);
+    if (request === undefined) return { notChecked: "its response repeats no text that may be long" };
+    return retried(route, { request }, [{ request }]);
+  },
+};
+
+export const internalHeaders: KeyScenario = {
+  id: "forged-internal-headers",
+  exercises: "internal-markers-are-inert",
+  isPromised: ({ internalHeaders }) => internalHeaders.length > 0,
+  play(route, contract) {
+    const { request } = route.request;
+    const forged = contract.internalHeaders
+      .flatMap((one) => (one.includes(":") ? one : FORGED_VALUES.map((value) => `${one}: ${value}`)))
+      .map((one) => ({
+        request: changed(request, { headers: [...headersOf(request), internalHeader(one)] }),
+        forged: true,
+      }));
+    return retried(route, forged[0] ?? {}, [...forged, {}]);
+  },
+};
+
+export const afterFailure: KeyScenario = {
+  id: "failure-before-effect",
+  exercises: "error-policy-is-kept",
+  isAlwaysShown: true,
+  injectsFault: true,
+  isPromised: ({ stored }) => isDocumented(stored.failedBeforeEffect),
+  async play(route) {
+    const at = await effectPoint(route.run);
+    if (at === undefined) return { notChecked: "no write before its response can be made to fail" };
+    if (await mayCallFirst(route.run, at))
+      return { notChecked: "its first effect is a call, which may have happened despite an error" };
+    return playWithKey(route, async (play) => {
+      const failed = await play.sendFailing(at);
+      if (failed === undefined) return { notChecked: "the request did not reach the write that was to fail" };
+      if (failed.reading === "success" || (failed.status > 0 && failed.status < 500))
+        return { notChecked: `the request got ${describe(failed.outcome)} although its write failed` };
+      return { got: await play.sendAndTell({}) };
+    });
+  },
+};
+
+export const afterDecline = onlyForOperations(
+  "declined-charge",
+  ({ stored }) => isDocumented(stored.declined),
+  "a journey declines no call",
+);
+
+export const lease = onlyForOperations(
+  "expired-lease",
+  ({ leaseMs }) => isDocumented(leaseMs),
+  "a journey only checks that a key becomes free within `patienceMs`",
+);
+
+export const retention = onlyForOperations(
+  "expired-retention",
+  ({ retentionMs }) => isDocumented(retentionMs),
+  "a journey does not wait until a key expires",
+);
+
+/** The other request comes while the first one is in flight. */
+export async function meetInFlight(route: KeyedRoute, other: Sent): Promise<Seen> {
+  let seen: Seen | undefined;
+  for (const at of (await holdPoints(route.run)).slice(0, HOLDS_MAX)) {
+    const got = await playWithKey(route, (play) => play.sendWhileHeld(at, other));
+    if (got === undefined) continue;
+    if (got.reading !== "success") return { got: describe(got.outcome) };
+    if (got.hasWaited) return { got: "waits" };
+    seen = { got: "runs" };
+  }
+  if (seen !== undefined) return seen;
+  const all = other.request ? [] : await playWithKey(route, (play) => play.sendAtOnce(BURST));
+  const refused = all.filter(({ reading }) => reading !== "success");
+  if (refused.length > 0) return gotAll(refused.map(({ outcome }) => describe(outcome)));
+  return { notChecked: "none of its statements or calls can be held" };
+}
+
+/** What the retries get after the first request. */
+export function retried(route: KeyedRoute, first: Sent, retries: readonly Sent[]): Promise<Seen> {
+  return playWithKey(route, async (play) => {
+    const response = await play.send(first);
+    const all: string[] = [];
+    for (const one of retries) all.push(await play.sendAndTell(one, response));
+    return gotAll(all);
+  });
+}

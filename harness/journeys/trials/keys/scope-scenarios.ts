@@ -1,0 +1,51 @@
+/** A key comes again in another scope: from another user, or on another route. */
+import { haveOneUser } from "../requests/variants.ts";
+import { acceptsSecond, otherUser } from "./key-experiments.ts";
+import { playWithKey, type Sent, unjudged } from "./key-play.ts";
+import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
+import { retried } from "./retry-scenarios.ts";
+
+/** Each costs a play. */
+const OTHER_ROUTES_MAX = 2;
+
+export const otherCaller: KeyScenario = {
+  id: "same-key-other-caller",
+  exercises: "scopes-are-isolated",
+  isAlwaysShown: true,
+  isPromised: ({ scope }) => isDocumented(scope.caller),
+  families: ["other-user"],
+  async play(route) {
+    const other = await otherUser(route);
+    if (typeof other === "string") return { notChecked: other };
+    const sent: Sent = { request: other.request, caller: "second-user" };
+    const isAccepted = await playWithKey(unjudged(route), async (play) => {
+      await play.send();
+      return (await play.send({ ...sent, key: play.anotherKey() })).reading === "success";
+    });
+    if (!isAccepted) return { notChecked: "the route refuses the second user also with a new key" };
+    return retried(route, {}, [sent]);
+  },
+};
+
+export const otherRoute: KeyScenario = {
+  id: "same-key-other-route",
+  exercises: "scopes-are-isolated",
+  isPromised: ({ scope }) => isDocumented(scope.endpoint),
+  families: ["other-route"],
+  async play(route) {
+    const { request, all } = route;
+    const others = all.filter(
+      (one) => one.route !== request.route && one.key && one.onceBy === request.onceBy && haveOneUser(one, request),
+    );
+    if (others.length === 0) return { notChecked: "its user sends a key to no other route" };
+    for (const of of others.slice(0, OTHER_ROUTES_MAX))
+      if (await acceptsSecond(route, { of })) return retried(route, { of }, [{}]);
+    return { notChecked: "no other route with a key succeeds right before this one" };
+  },
+};
+
+export const otherQuery = onlyForOperations(
+  "same-key-other-query",
+  ({ scope }) => isDocumented(scope.query),
+  "the test does not say which query changes the outcome",
+);

@@ -1,0 +1,54 @@
+/** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
+
+import { AGES_MS } from "../play/play-end.ts";
+import type { RestoredRun } from "../play/restored-run.ts";
+import type { Phase } from "./journey-route.ts";
+import { handlerOf, tryAll } from "./own-trials.ts";
+import { leasePoints, leaseTrial } from "./plans/lease-plans.ts";
+import { sequenceTrial } from "./plans/route-plans.ts";
+
+/** Stored times age in whole seconds. */
+const AFTER_LEASE_MS = 1_000;
+const OF_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
+
+export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, triesJob }) => {
+  const { name, plays, facts } = run;
+  const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
+  if (pauseMs === 0) return void run.omitted.add("no lease expired while its owner was held, because pauseMs is 0");
+  const handler = await handlerOf(run, name);
+  const ofRequest = leasePoints(handler, false, isQuick);
+  const ofJob = triesJob ? leasePoints(handler, true, isQuick) : [];
+  const { hasQueue } = plays.target.gate;
+  const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
+  const pauses = [pauseMs, AGES_MS.lease, ...promised].filter((ms) => ms <= pauseMs).sort((one, other) => other - one);
+  const safeMs = ofRequest.length > 0 ? await longestSafePause(run, pauses) : undefined;
+  if (ofRequest.length > 0 && safeMs === undefined) run.omitted.add(forgottenSoon(facts.route, Math.min(...pauses)));
+  if (ofJob.length > 0 && hasQueue) run.omitted.add(OF_QUEUE);
+  const plans = [
+    ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
+    ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),
+  ];
+  await tryAll(run, plans);
+};
+
+/** A service may keep its keys only for minutes. A repeat after that is a new request, and no duplicate. */
+async function longestSafePause(run: RestoredRun, pauses: readonly number[]): Promise<number | undefined> {
+  const { name, plays, facts } = run;
+  if (facts.repeat?.effect === "runs-again") return pauses[0];
+  for (const ms of new Set(pauses)) {
+    const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
+      await one.send([name], 0);
+      await one.ageTo(ms, false);
+      await one.send([name], 0);
+    });
+    await plays.lookBeforeJobs(play);
+    const twice = (await plays.of([name, name])).trial.end;
+    const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;
+    if (hasSameReading && !run.judge.runsAgain(run.record(), play.record())) return ms;
+  }
+  return undefined;
+}
+
+function forgottenSoon(route: string, pauseMs: number): string {
+  return `no lease of ${route} expired while its owner was held, because even a finished request runs again after ${pauseMs / 1000} s`;
+}

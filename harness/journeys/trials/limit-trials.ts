@@ -1,0 +1,82 @@
+import type { RaisedAmount } from "../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
+import { ANY_TABLE } from "../play/polls.ts";
+import type { JourneyRequest } from "../record/journey-requests.ts";
+import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
+import type { Extent } from "./own-trials.ts";
+import { sequenceTrial } from "./plans/route-plans.ts";
+import { makerOf, shareState } from "./requests/further-objects.ts";
+import { hasUsualSize, raisedAmountsOf } from "./requests/raised-amounts.ts";
+import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "./series.ts";
+
+/** A limit that lies further away needs a larger amount. */
+const REPEATS_MAX = { quick: 12, whole: 50 };
+
+export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, route.request, {}, extent);
+
+/** The first request makes a row, such as the invoice of the month. Only later ones can lose an update of it. */
+export const tryLaterRace: Phase = async (route, extent) => {
+  const { run } = route;
+  const first = (await run.plays.of([run.name])).trial.end.changes;
+  const isMade = (place: string): boolean =>
+    first.some((one) => one.place === place) && first.every((one) => one.place !== place || one.kind === "insert");
+  if (!(await readsWhatItWrites(route, isMade))) return;
+  const series = await seriesOf(route, {});
+  if (series === null) return;
+  const start = { repeats: 1, hasRoom: true } as const;
+  const { one, story } = await startAfter(route, series, start);
+  const { changes } = (await run.plays.of([one], { story })).trial.end;
+  if (changes.some(({ kind, place }) => kind === "update" && isMade(place)))
+    await raceAfter(route, series, start, extent);
+};
+
+/** An order is paid only once, but two orders may be paid from one wallet. */
+export const tryOtherObjects: Phase = async (route, extent) => {
+  const { facts, plays } = route.run;
+  if (facts.repeat?.effect === "runs-again" || plays.restoring.restarts) return;
+  const [maker, two] = [makerOf(route), await seriesOf(route, { objects: 2 })];
+  if (maker === undefined || two === null || !(await shareState(route, two))) return;
+  await raceAfter(route, two, { repeats: 0, objects: 2, hasRoom: true }, extent);
+  await raceForLast(route, maker.request, { objects: mostOf(extent) }, extent);
+};
+
+/** `withAmount`: the request whose numbers are raised, if no repeat is refused. */
+async function raceForLast(
+  route: JourneyRoute,
+  withAmount: JourneyRequest,
+  kind: SeriesKind,
+  extent: Extent,
+): Promise<void> {
+  const findsLimit = async (tried: SeriesKind): Promise<boolean> => {
+    const series = await seriesOf(route, tried);
+    const repeats = series ? (await acceptedOf(route, series, mostOf(extent))) - 1 : -1;
+    // With one place for the recorded amount, the earlier races were for it.
+    if (series && repeats < Infinity && repeats >= (tried.raised ? 0 : 1))
+      await raceAfter(route, series, { ...tried, repeats }, extent);
+    return repeats < Infinity;
+  };
+  const fits = async (raised: RaisedAmount): Promise<boolean> => {
+    const series = await seriesOf(route, { raised, ...(kind.objects && { objects: 2 }) });
+    if (series === null) return false;
+    const plan = sequenceTrial("clean", [], series.from);
+    const play = await route.run.plays.send(plan, (one) => one.send([join(route, series.nth(2))], 0));
+    return play.open.length === 0 && (await hasUsualSize(play, route.request));
+  };
+  if ((await findsLimit(kind)) || !(await readsWhatItWrites(route, () => true))) return;
+  for await (const raised of raisedAmountsOf(withAmount, fits)) if (await findsLimit({ ...kind, raised })) return;
+}
+
+/** At one of these places. A record of keys does not count. */
+async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string) => boolean): Promise<boolean> {
+  const { points, trial } = await run.plays.of([run.name]);
+  const { records } = run;
+  const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
+  const reads = points.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
+  // No proxy hears the reads of SQLite, and those of Redis name no table.
+  const isUnknown = !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE);
+  return places.some((place) => isUnknown || reads.includes(baseNameOf(place)));
+}
+
+function mostOf({ isQuick }: Extent): number {
+  return REPEATS_MAX[isQuick ? "quick" : "whole"];
+}

@@ -1,0 +1,157 @@
+/** The trials in which a request meets only itself, its jobs, and faults. */
+
+import { isNumeric } from "../../model/run/state-changes.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { baseNameOf, isPattern } from "../../model/run/writes.ts";
+import type { RepeatEffect } from "../../model/target/journeys.ts";
+import { sameBody } from "../../model/target/operation.ts";
+import type { CleanPlay, Start } from "../play/clean-plays.ts";
+import { isInJob } from "../play/findings.ts";
+import type { RestoredRun } from "../play/restored-run.ts";
+import {
+  burstTrials,
+  earlySuccessTrials,
+  errorTrials,
+  type Handler,
+  heldTrials,
+  jobRaces,
+  killTrials,
+  lostResponseTrial,
+  sequenceTrial,
+} from "./plans/route-plans.ts";
+
+/** For a quick run of a route that needs a restart before each play. */
+const BURSTS_WITH_RESTARTS = 2;
+
+export interface Extent {
+  readonly isQuick: boolean;
+  /** A quick run tests a job once, however many routes start it. */
+  readonly triesJob: boolean;
+}
+
+/** Learns what a repeat does. */
+export async function learnRepeat(run: RestoredRun): Promise<void> {
+  const { plays, name } = run;
+  await plays.of([]);
+  const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
+  const effect = effectOf(run, twice);
+  run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
+  const callsOf = ({ points }: CleanPlay): number => points.filter(({ at }) => at.kind === "call").length;
+  const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
+  const isReplayed = callsOf(twice) > callsOf(once) && !again.some(({ change }) => change.kind === "call");
+  const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
+  // Whatever was meant, an amount that is booked twice while the provider acts once is wrong.
+  if (effect === "runs-again" && isReplayed && hasAmount && !plays.main.onceBy && !run.facts.answer)
+    plays.requests.set(name, { ...plays.main, onceBy: "provider" });
+}
+
+export async function tryRepeat(run: RestoredRun): Promise<void> {
+  const { name, plays, facts } = run;
+  if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
+  await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
+}
+
+export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  // A job that races with itself would also do so while a duplicate arrives.
+  if (run.plays.target.polls.size > 0) await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), extent));
+  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
+}
+
+export async function tryBursts(run: RestoredRun, { isQuick }: Extent): Promise<void> {
+  if (run.hasFailed("duplicate-race")) return;
+  const bursts = burstTrials(await handlerOf(run, run.name));
+  const { isCostly, restoring } = run.plays;
+  await tryAll(run, isQuick && (isCostly || restoring.restarts) ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
+}
+
+export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  await tryUnheardWrites(run, handler, extent);
+  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
+  if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
+    await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
+}
+
+export async function tryLostResponse(run: RestoredRun): Promise<void> {
+  if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
+  else run.omitted.add("no response was lost on its way, because Toxiproxy is not available");
+}
+
+export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
+  const records = run.records.map(baseNameOf);
+  const facts = { isOnce, stops: run.findings.stops, records };
+  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, facts), extent));
+}
+
+export async function handlerOf({ plays }: RestoredRun, member: string, start: Start = {}): Promise<Handler> {
+  return { member, points: (await plays.of([member], start)).points };
+}
+
+export async function tryAll(run: RestoredRun, plans: readonly TrialPlan[]): Promise<void> {
+  for (const plan of plans) await run.try(plan);
+}
+
+/** A request that waits for a lock does so until the commit, so a quick run leaves out the other holds before it. */
+export async function tryHolds(
+  run: RestoredRun,
+  plans: readonly TrialPlan[],
+  { points }: Handler,
+  { isQuick }: Extent,
+) {
+  let lockedUntil = -1;
+  for (const plan of plans) {
+    const [step] = plan.steps;
+    const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : Infinity;
+    if (index <= lockedUntil) continue;
+    const played = await run.try(plan);
+    if (isQuick && played?.play.wasBlocked)
+      lockedUntil = points.findIndex(({ at }, later) => later >= index && at.kind === "commit");
+  }
+}
+
+/** No proxy hears SQLite, so a write there is known by what it does to its table. */
+async function tryUnheardWrites(run: RestoredRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
+  const { changes } = (await run.plays.of([member])).trial.end;
+  const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
+  const writes = changes.flatMap(({ place, kind }) => {
+    if (kind === "call" || isPattern(place)) return [];
+    // In a table without a key, a changed row looks like a deleted one and a new one.
+    const verbs = kind === "delete" && has(place, "insert") ? ([kind, "update"] as const) : [kind];
+    return verbs.map((verb) => ({ place, verb }));
+  });
+  if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
+  if (run.plays.tools.stage.running.controls.sqlite === undefined) {
+    if (!points.some(({ at }) => at.kind === "write"))
+      run.omitted.add("no write was held or failed, because no store proxy sees the database");
+    return;
+  }
+  const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));
+  const unheard = [...distinct.values()].map(
+    (one) => ({ at: { kind: "write", ...one }, tables: [], isDurable: false }) as const,
+  );
+  await tryAll(run, errorTrials({ member, points: unheard }, isQuick));
+}
+
+function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {
+  if (trial.end.responses[1]?.reading !== "success") return "refused";
+  const [first, second] = play.outcomes;
+  const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
+  // A login writes only records, and writes all of them again.
+  const once = run.plays.trials[0]?.end.changes ?? [];
+  const isDoubled = !run.plays.main.onceBy && trial.end.changes.length >= 2 * once.length;
+  if (isDoubled || run.judge.runsAgain(run.record(), trial)) return "runs-again";
+  return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
+}
+
+/** Equal for requests that start the same job. */
+export async function jobOf(run: RestoredRun): Promise<string> {
+  const { points } = await handlerOf(run, run.name);
+  return JSON.stringify(points.flatMap(({ at }) => (at.isLate ? at.statement?.name : [])));
+}
+
+function withoutTriedJobs(plans: readonly TrialPlan[], { triesJob }: Extent): readonly TrialPlan[] {
+  return plans.filter((plan) => triesJob || !isInJob(plan));
+}

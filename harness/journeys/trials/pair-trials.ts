@@ -1,0 +1,147 @@
+/** Races and orders that the test never made. The rows that two requests read and write choose the pairs. */
+import { baseNameOf } from "../../model/run/writes.ts";
+import { changedRows, holds } from "../play/checkpoint.ts";
+import type { FixedRequest } from "../play/play.ts";
+import { fieldsOf } from "../record/exact-request.ts";
+import type { JourneyRequest } from "../record/journey-requests.ts";
+import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
+import { type Extent, handlerOf, tryAll, tryHolds } from "./own-trials.ts";
+import {
+  afterFirstEffect,
+  burstTrials,
+  type Handler,
+  heldTrials,
+  sequenceTrial,
+  twoJobTrials,
+} from "./plans/route-plans.ts";
+import { siblingsOf } from "./requests/siblings.ts";
+import { isRefusedForSession } from "./requests/used-sessions.ts";
+import { aimedAt, asOtherUsers } from "./requests/variants.ts";
+
+/** For each way to choose them. So the trials grow with the routes, and not with their square. */
+const PARTNERS_MAX = { quick: 3, whole: 8 };
+/** A shorter value is also in the stores by chance. */
+const ID_CHARACTERS_MIN = 12;
+
+const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
+
+export const tryPairs: Phase = async (route, extent, routes) => {
+  const { request } = route;
+  const most = PARTNERS_MAX[extent.isQuick ? "quick" : "whole"];
+  const isTested = (one: JourneyRequest): boolean =>
+    one.answer !== "untested" &&
+    !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
+  if (!isTested(request)) return;
+  const later = laterThan(route).filter(
+    (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one),
+  );
+  const near = later
+    .filter((one) => closeness(request, one) > 0)
+    .sort((one, other) => closeness(request, other) - closeness(request, one));
+  for (const other of near.slice(0, most)) {
+    if (isAnnouncedBy(request, other)) await tryEarlyEvent(route, join(route, other), extent);
+    else if ((await tryRace(route, other, extent)) && request.onceBy === "event") await tryLateEvent(route, other);
+  }
+  // `routes` lacks those that `--route` and `--shard` leave out.
+  const writers = route.all.filter(
+    (one, at, all) => one.changes.length > 0 && all.findIndex(({ shape }) => shape === one.shape) === at,
+  );
+  const aimed = writers.flatMap(
+    (other) => (other.route !== request.route && isTested(other) && aimedAt(request, other)) || [],
+  );
+  for (const other of aimed.slice(0, most)) await tryRace(route, other, extent);
+  const sibling = (await siblingsOf(route))?.(1);
+  if (sibling === request) return;
+  // One user may get a seat or a coupon only once, while two users race for the last one.
+  const ofOtherUser = request.onceBy === undefined ? asOtherUsers(request, route.all).slice(-1) : [];
+  for (const twin of [sibling ?? [], ofOtherUser].flat()) await tryRace(route, twin, extent, true);
+};
+
+export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
+  return [...rowsOf(one)].some((row) => rowsOf(other).has(row));
+}
+
+/** False: the other request needs a state that this checkpoint does not lead to. `isTwin`: it takes the same way. */
+async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Extent, isTwin = false): Promise<boolean> {
+  const { run } = route;
+  const { plays, name } = run;
+  const other = join(route, request);
+  const alone = await plays.of([other]);
+  const works = alone.play.open.length === 0 && alone.trial.end.changes.length > 0;
+  const ours = await handlerOf(run, name);
+  const afterEffect = afterFirstEffect(ofRequest(ours).points);
+  if (!works && (isTwin || (afterEffect.length === 0 && plays.main.onceBy !== "event"))) return false;
+  const both = await plays.of([name, other]);
+  if (!works && both.play.open.length > 0) return false;
+  const reversed = await plays.of([other, name]);
+  if (works && reversed.play.open.length > 0 && (await isRefusedForSession(route, [name, other]))) return false;
+  const theirs = { member: other, points: works ? alone.points : both.points };
+  const holds = heldTrials(ofRequest(ours), theirs, extent.isQuick).filter(
+    ({ steps: [step] }) => works || afterEffect.some(({ at }) => step?.do === "overtake" && step.at === at),
+  );
+  await tryHolds(run, holds, ours, extent);
+  if (works && !isTwin) await tryHolds(run, heldTrials(ofRequest(theirs), ours, extent.isQuick), theirs, extent);
+  if (works) await tryHolds(run, twoJobTrials(ours, theirs, extent.isQuick), ours, extent);
+  if (works && !isTwin) await tryHolds(run, twoJobTrials(theirs, ours, extent.isQuick), theirs, extent);
+  if (works && !ours.points.some(({ at }) => at.statement && at.kind === "write"))
+    await tryAll(run, burstTrials(ours, other));
+  return true;
+}
+
+/** A webhook about a call cannot come before that call, but may come before its reply. */
+async function tryEarlyEvent({ run }: JourneyRoute, event: string, extent: Extent): Promise<void> {
+  const { plays, name } = run;
+  const both = await plays.of([name, event]);
+  if (both.play.open.length > 0) return;
+  const { points } = await handlerOf(run, name);
+  const ours = { member: name, points: points.slice(points.findIndex(({ at }) => at.kind === "call")) };
+  const holds = heldTrials(ours, { member: event, points: both.points }, extent.isQuick);
+  await tryHolds(
+    run,
+    holds.map((plan) => ({ ...plan, kind: "early", expects: [[name, event]] })),
+    ours,
+    extent,
+  );
+}
+
+/** A sender may deliver an event for the first time after later requests, or after its next event. */
+async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promise<void> {
+  const alone = await run.plays.of([other.name]);
+  if (other.onceBy !== "event" && (alone.play.open.length > 0 || alone.trial.end.changes.length === 0)) return;
+  await run.try(sequenceTrial("order", [other.name, run.name], { expects: [[run.name, other.name]] }));
+}
+
+/** The event names an id that the stores have only since this request's call. */
+function isAnnouncedBy(request: JourneyRequest, event: JourneyRequest): boolean {
+  if (event.onceBy !== "event" || !request.changes.some(({ kind }) => kind === "call")) return false;
+  const isNew = (value: string) =>
+    value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);
+  return [...fieldsOf(event.request).values()].some(isNew);
+}
+
+/** An event or a repeat that wrote nothing in the recording may write if it comes early. */
+function closeness(one: JourneyRequest, other: JourneyRequest): number {
+  if (isAnnouncedBy(one, other)) return 4;
+  if (other.changes.length === 0) return other.onceBy === "event" || other.route === one.route ? 2 : 0;
+  if (sharesRow(one, other)) return 3;
+  const isRead = (writer: JourneyRequest, reader: JourneyRequest) =>
+    writer.changes.some(({ place }) => reader.reads.includes(baseNameOf(place)));
+  return (isRead(one, other) && isRead(other, one)) || (one.onceBy === "event" && other.onceBy === "event") ? 1 : 0;
+}
+
+function rowsOf(request: JourneyRequest): ReadonlySet<string> {
+  const isChanged = (place: string): boolean => request.changes.some((one) => one.place === place);
+  const rows =
+    rowsByRequest.get(request) ??
+    new Set(
+      changedRows(request.before, request.settled).flatMap(({ place, id }) =>
+        isChanged(place) ? `${place} ${id}` : [],
+      ),
+    );
+  rowsByRequest.set(request, rows);
+  return rows;
+}
+
+function ofRequest({ member, points }: Handler): Handler {
+  return { member, points: points.filter(({ at }) => !at.isLate) };
+}

@@ -1,0 +1,168 @@
+/**
+ * The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. They form tiers, and
+ * a route that does not play clean is cured before the next tier begins.
+ */
+
+import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
+import { noteRepeatLines } from "./journey-lines.ts";
+import type { Phase } from "./journey-route.ts";
+import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
+import { tryExpiredLeases } from "./lease-trials.ts";
+import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
+import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
+import { tryPairs } from "./pair-trials.ts";
+import { tryRetryRaces } from "./retry-races.ts";
+
+export interface ListedPhase {
+  readonly title: string;
+  readonly play: Phase;
+  /** The scenarios that test operations in the same way. Their ids select it. Left out: it always runs. */
+  readonly scenarios?: readonly string[];
+  /** A quick run gives no other phase to a request whose writes could only give notes, or whose restarts take long. */
+  readonly isBasic?: true;
+  /** Only the first environment has Toxiproxy, and the self-check plants its defects in the trials of that one. */
+  readonly needsFirstEnvironment?: true;
+  /** It comes last, because a restart ends the sessions that only the memory of the service holds. */
+  readonly restarts?: true;
+}
+
+interface Tier {
+  readonly title: string;
+  readonly phases: readonly ListedPhase[];
+}
+
+const DUPLICATES: readonly ListedPhase[] = [
+  {
+    title: "repeats",
+    play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
+  {
+    title: "held duplicates",
+    play: ({ run }, extent) => tryDuplicates(run, extent),
+    scenarios: [
+      ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],
+      ...["retry-while-in-flight", "double-click", "scheduled-run", "work-two-workers"],
+    ],
+  },
+  {
+    title: "bursts",
+    play: ({ run }, extent) => tryBursts(run, extent),
+    scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
+  { title: "late repeats", play: tryLateRepeats, scenarios: ["retry-after-answer", "resource-used-up"], isBasic: true },
+  {
+    title: "other payloads",
+    play: tryOtherPayloads,
+    scenarios: ["each-field-changed", "other-payload-after-completion"],
+    isBasic: true,
+  },
+  { title: "other users", play: tryOtherUsers, scenarios: ["same-key-other-caller"], isBasic: true },
+  {
+    title: "keys of other requests",
+    play: tryUsedKeys,
+    scenarios: ["same-key-other-route", "same-key-other-resource"],
+    isBasic: true,
+  },
+  { title: "checks of the key", ...keyChecks(false) },
+];
+
+const RACES: readonly ListedPhase[] = [
+  { title: "the last allowed request", play: tryLastAllowed, scenarios: ["race"] },
+  {
+    title: "races with other requests",
+    play: tryPairs,
+    scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
+  },
+  { title: "races after a first request", play: tryLaterRace, scenarios: ["race"] },
+  { title: "races on two objects", play: tryOtherObjects, scenarios: ["race"] },
+];
+
+const ERRORS: readonly ListedPhase[] = [
+  {
+    title: "errors",
+    play: ({ run }, extent) => tryErrors(run, extent),
+    scenarios: [
+      ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
+      ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
+    ],
+  },
+  { title: "retries at once after an error", play: tryRetryRaces, scenarios: ["retries-after-failure"] },
+  { title: "the key after an error", ...keyChecks(true) },
+  {
+    title: "lost responses",
+    play: ({ run }) => tryLostResponse(run),
+    scenarios: ["client-network", "client-disconnects"],
+    needsFirstEnvironment: true,
+  },
+  // The errors show which stored times must not age.
+  {
+    title: "expired leases",
+    play: tryExpiredLeases,
+    scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],
+  },
+];
+
+const KILLS: ListedPhase = {
+  title: "kills",
+  play: ({ run }, extent) => tryKills(run, extent),
+  scenarios: ["holder-killed", "holder-lost", "work-killed"],
+  restarts: true,
+};
+
+export const TIERS: readonly Tier[] = [
+  { title: "repeats and duplicates", phases: DUPLICATES },
+  { title: "races between requests", phases: RACES },
+  { title: "errors", phases: ERRORS },
+  { title: "kills", phases: [KILLS] },
+];
+
+/** With the earlier tiers, because a route may need them again. `tier`: from 0. */
+export function phasesUpTo(tier: number): readonly ListedPhase[] {
+  return TIERS.slice(0, tier + 1).flatMap(({ phases }) => phases);
+}
+
+export const PHASES = phasesUpTo(TIERS.length - 1);
+
+export function isDue({ scenarios }: ListedPhase, choice: ScenarioChoice | undefined): boolean {
+  return scenarios === undefined || isChosen(scenarios, choice);
+}
+
+/** At most one sentence. */
+export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
+  const titles = (all: readonly { title: string }[]): string => all.map(({ title }) => title).join(", ");
+  const left = PHASES.filter((one) => !isDue(one, choice));
+  const due = PHASES.filter((one) => one.scenarios && isDue(one, choice));
+  if (left.length === 0) return [];
+  return [
+    choice?.only
+      ? `--only left out all trials but ${titles([{ title: "repeats" }, ...due])}`
+      : `--except left out ${titles(left)}`,
+  ];
+}
+
+/** They follow `--only` themselves. The history has their scenarios once, so one environment plays them. */
+function keyChecks(withFaults: boolean): Omit<ListedPhase, "title"> {
+  return { play: (route) => route.keyChecks.play(route, { withFaults }), isBasic: true, needsFirstEnvironment: true };
+}
+
+export const NOT_BEGUN = "the run ended before its first trial";
+
+/** What a route has had, and what it lacks. Undefined: it has had all. */
+export function gapInWords(done: ReadonlySet<string>): string | undefined {
+  const isDone = ({ title }: ListedPhase): boolean => done.has(title);
+  if (TIERS.every(({ phases }) => phases.every(isDone))) return undefined;
+  if (done.size === 0) return NOT_BEGUN;
+  const had = TIERS.flatMap(({ title, phases }) =>
+    phases.every(isDone) ? `all ${title}` : phases.filter(isDone).map((one) => one.title),
+  );
+  const lacks = TIERS.flatMap(({ title, phases }) => {
+    const left = phases.filter((one) => !isDone(one));
+    if (left.length <= 1) return left.map((one) => one.title);
+    return left.length < phases.length ? `the other ${title}` : title;
+  });
+  return `no failure in ${had.join(", ")}. Not tested: ${lacks.join(", ")}`;
+}

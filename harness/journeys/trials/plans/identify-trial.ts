@@ -1,0 +1,84 @@
+/** Gives a trial on a checkpoint its identity. Unlike the words of a plan, these names never change. */
+import { type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
+import { olderMemberFacts } from "../../../model/run/older-files.ts";
+import type { RestoredRoute } from "../../../model/run/restored.ts";
+import { raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
+import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../../model/run/trial-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+
+const POINTS = {
+  write: "a write to",
+  read: "a read of",
+  commit: "a commit of",
+  call: "a call to",
+  lookup: "a call to",
+  response: "the response to",
+};
+
+export function identityOf(plan: TrialPlan, restored: Pick<RestoredRoute, "route" | "requests">): TrialIdentity {
+  const { kind, start, steps } = plan;
+  const [step] = steps;
+  const sent = steps.flatMap(membersIn);
+  const routeOf = (member: string): string => (restored.requests?.[member] ?? olderMemberFacts(member)).route;
+  const partner = sent.map(routeOf).find((route) => route !== restored.route);
+  if (kind === "variation") return ofKeyUse(keyUseIn({ restored }, { kind, sent }), sent.at(-1) ?? "", restored.route);
+  if (step?.do === "fail") {
+    const beside = step.hasDuplicate ? ", after its duplicate" : steps.length > 1 ? ", and two retries at once" : "";
+    const name = faultName(step.fault) + beside;
+    return { family: "fault", name, ...nthOf(step.fault.at), ...(step.hasDuplicate && { hasDuplicate: true }) };
+  }
+  if (step?.do === "overtake" && step.pauseMs !== undefined)
+    return { family: "lease", name: `an expired lease before ${pointName(step.at)}`, ...nthOf(step.at) };
+  if (kind === "order") return { family: "order", name: `coming after ${partner ?? restored.route}` };
+  if (kind === "early") return { family: "order", name: `an early ${partner ?? restored.route}` };
+  if (isRaceForLimit(plan))
+    return { family: "limit", name: kind === "repeat" ? "a request beyond the limit" : "a race for the last place" };
+  if (kind === "repeat")
+    return start && "after" in start
+      ? { family: "late-repeat", name: `a repeat after ${routeOf(start.after)}` }
+      : { family: "repeat", name: "a repeat" };
+  if (partner !== undefined) return raceWith(partner);
+  if (start && "repeats" in start)
+    return { family: "route-race", name: start.objects ? "a race on two objects" : "a race after a first request" };
+  if (sent.length === 1) return { family: "job-race", name: "a race with the next run of its job" };
+  return new Set(sent).size === 1
+    ? { family: "duplicate-race", name: "a race with its duplicate" }
+    : { family: "route-race", name: "a race with another request of its route" };
+}
+
+function ofKeyUse(use: KeyUse | undefined, member: string, route: string): TrialIdentity {
+  switch (use?.by) {
+    case "payload":
+      return { family: "other-payload", name: `its key with another ${use.field}` };
+    case "user":
+      return { family: "other-user", name: "the key of another user" };
+    case "object":
+      return { family: "other-object", name: "the key of another object" };
+    case "route":
+      return { family: "other-route", name: `the key of ${use.route}` };
+    case undefined:
+      return { family: "other-request", name: `a request${member.split(route).at(-1)?.replace(/ #\d+/g, "")}` };
+  }
+}
+
+function faultName({ id, at, isAfter, thenKills }: HandlerFault): string {
+  switch (id) {
+    case "response-lost":
+      return "a lost response";
+    case "reply-lost":
+      return `a lost reply to ${pointName(at)}`;
+    case "kill":
+      return `a kill ${isAfter ? "after" : "before"} ${pointName(at)}`;
+    case "call-failed":
+    case "write-refused":
+      return `an error ${thenKills ? "and a kill " : ""}at ${pointName(at)}`;
+  }
+}
+
+function pointName({ kind, place, isLate }: HandlerPoint): string {
+  return `${POINTS[kind]} ${place}${isLate ? " in its job" : ""}`;
+}
+
+function nthOf({ nth = 1 }: HandlerPoint): Pick<TrialIdentity, "nth"> {
+  return nth > 1 ? { nth } : {};
+}

@@ -1,0 +1,27 @@
+/** The owner of a lease or a lock is held until it expires. A duplicate or the next poll takes over, and then both go on. */
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { trialOf } from "../../../plan/trials/trial-steps.ts";
+import type { Handler, HeardPoint } from "./route-plans.ts";
+
+const POINTS_MAX = { quick: 3, whole: 12 };
+
+/** `isLate`: the lease is that of its job, and not that of the request. */
+export function leasePoints({ points: all }: Handler, isLate: boolean, isQuick: boolean): readonly HeardPoint[] {
+  const points = all.filter(({ at }) => Boolean(at.isLate) === isLate);
+  const held = points.filter(({ at }, index) => at.statement && !at.isImplicit && canExpire(points.slice(0, index)));
+  // Before its first step, the owner has read nothing. Before an effect, it has passed all of its checks.
+  const due = held.filter(({ at }, index) => index === 0 || at.kind === "write" || at.kind === "call");
+  return due.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]);
+}
+
+export function leaseTrial(member: string, { at }: HeardPoint, pauseMs: number): TrialPlan {
+  return trialOf("interleaving", [{ do: "overtake", members: at.isLate ? [member] : [member, member], at, pauseMs }]);
+}
+
+/** These steps have committed what may be a claim. It cannot be made older while their transaction locks its table. */
+function canExpire(before: readonly HeardPoint[]): boolean {
+  const committed = before.flatMap(({ commits = [] }) => commits);
+  const open = before.slice(before.findLastIndex(({ at }) => at.kind === "commit") + 1);
+  const locked = open.flatMap(({ isLocking, tables }) => (isLocking ? tables : []));
+  return committed.length > 0 && !locked.some((table) => committed.includes(table));
+}

@@ -1,0 +1,51 @@
+/** A test spends 5 of 10,000, so a few repeats do not reach the limit. Clean plays find a larger amount that still fits. */
+import { Failure } from "../../../core/fail.ts";
+import { isNumeric } from "../../../model/run/state-changes.ts";
+import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
+import { isShortSecret } from "../../../model/target/short-secrets.ts";
+import type { Play } from "../../play/play.ts";
+import { bodyFieldsOf } from "../../record/body-fields.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { copyOf } from "./variants.ts";
+
+/** Of the last amount that fits, fewer than so many requests reach the limit. */
+const STEP = 8;
+/** Sums of larger amounts overflow usual columns. */
+const AMOUNT_MAX = 5_000_000;
+const FIELDS_MAX = 4;
+
+/** The largest multiple that fits, for each number of the body. */
+export async function* raisedAmountsOf(
+  { request, key }: JourneyRequest,
+  fits: (raised: RaisedAmount) => Promise<boolean>,
+): AsyncGenerator<RaisedAmount> {
+  const numbers = bodyFieldsOf(request).filter(
+    ({ name, value }) =>
+      isNumeric(String(value)) && Number(value) !== 0 && String(value) !== key && !isShortSecret(name, String(value)),
+  );
+  for (const { name: field, value } of numbers.slice(0, FIELDS_MAX)) {
+    let times = 1;
+    const mayGrow = (): boolean => Math.abs(Number(value)) * times * STEP <= AMOUNT_MAX;
+    while (mayGrow() && (await fits({ field, times: times * STEP }))) times *= STEP;
+    if (times > 1) yield { field, times };
+  }
+}
+
+export function withRaised(request: JourneyRequest, raised: RaisedAmount | undefined): JourneyRequest {
+  if (raised === undefined) return request;
+  const { field, times } = raised;
+  const found = bodyFieldsOf(request.request).find(({ name }) => name === field);
+  if (found === undefined) throw new Failure("usage", `${request.name} no longer sends ${field}: run all of it again`);
+  const decimals = String(found.value).split(".")[1]?.length;
+  const text = (Number(found.value) * times).toFixed(decimals);
+  const larger = found.set(typeof found.value === "number" ? Number(text) : text);
+  return { ...request, ...copyOf(request, `(${field} ${text})`, larger) };
+}
+
+/** A quantity that adds a row for each piece must not grow further. */
+export async function hasUsualSize(play: Play, recorded: JourneyRequest): Promise<boolean> {
+  const { target, quietMs } = play.setting;
+  await target.settle(quietMs);
+  const { length } = (await play.look()).filter((one) => !target.isEqual([one], []));
+  return length > 0 && length < recorded.changes.length + STEP - 1;
+}

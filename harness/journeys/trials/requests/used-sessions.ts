@@ -1,0 +1,135 @@
+/**
+ * A copy of a request has the cookies and the CSRF token of the original, which another client would not have. If the
+ * first response ends that session, the copy is refused in sequence and accepted in a race. That shows no limit.
+ */
+import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
+import { CSRF_NAME } from "../../../model/target/secret-names.ts";
+import { cookiesIn, cookiesSentIn } from "../../../runner/sending/cookies.ts";
+import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { pageOf } from "../../../runner/trials/known-responses.ts";
+import type { Start } from "../../play/clean-plays.ts";
+import type { FixedRequest, Play } from "../../play/play.ts";
+import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+
+/** A shorter value is a setting, and no session. */
+const TOKEN_CHARACTERS_MIN = 8;
+/** These statuses mean a bad session, whatever their body says. */
+const OF_SESSION = [401, 419, 440];
+/** So much text before a token finds its place in another response. */
+const CONTEXT_CHARACTERS = 16;
+
+type Pair = readonly [first: string, second: string];
+
+/** After the first member, only its session keeps the second one from a success. The run then says so. */
+export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start: Start = {}): Promise<boolean> {
+  const { plays, omitted, facts } = route.run;
+  const { play } = await plays.of(pair, start);
+  const [[first, refusal], second] = [play.outcomes, plays.requestOf(pair[1])];
+  if (String(play.open) !== second.name || first?.kind !== "responded" || refusal?.kind !== "responded") return false;
+  const tokens = usedTokensOf(second.request, first);
+  if (!(await isLikeUnknownToken(route, second, tokens, refusal, start))) return false;
+  const inOwnSession = (before: readonly string[]) => succeedsInOwnSession(route, before, second, tokens, start);
+  // The refusal of the session may hide that of a real limit.
+  if (!(await inOwnSession([pair[0]])) && (await inOwnSession([]))) return false;
+  omitted.add(
+    `${facts.route} did not race with another request of its session, because its response ends that session`,
+  );
+  return true;
+}
+
+/** The cookies that the response replaces, and each CSRF token, which may be valid only once. */
+function usedTokensOf(request: HttpRequest, { headers }: Responded): readonly string[] {
+  const set = cookiesIn(headers);
+  const cookies = [...cookiesSentIn(request.headers)].filter(([name, value]) => (set.get(name) ?? value) !== value);
+  const ofForms = [...fieldsOf(request), ...headersOf(request)].filter(([name]) => {
+    const word = name.slice(name.lastIndexOf("/") + 1);
+    return CSRF_NAME.test(word) || (cookies.length > 0 && /nonce$/i.test(word));
+  });
+  const values = [...cookies, ...ofForms].map(([, value]) => value);
+  return [...new Set(values)].filter(({ length }) => length >= TOKEN_CHARACTERS_MIN);
+}
+
+/** The request alone gets the same refusal if one of its tokens is unknown to the service. */
+async function isLikeUnknownToken(
+  route: JourneyRoute,
+  one: FixedRequest,
+  tokens: readonly string[],
+  refusal: Responded,
+  start: Start,
+): Promise<boolean> {
+  for (const token of tokens) {
+    const at = Math.floor(token.length / 2);
+    const unknown = `${token.slice(0, at)}${token[at] === "0" ? "1" : "0"}${token.slice(at + 1)}`;
+    const { outcomes } = await route.run.plays.send(sequenceTrial("clean", [], start), (play) =>
+      sendWith(route, play, one, "with an unknown session", new Map([[token, unknown]])),
+    );
+    if (isSameRefusal(outcomes[0], refusal)) return true;
+  }
+  return false;
+}
+
+function isSameRefusal(one: Outcome | undefined, other: Responded): boolean {
+  if (one?.kind !== "responded" || one.status !== other.status || pageOf(one) !== pageOf(other)) return false;
+  return OF_SESSION.includes(one.status) || withoutIds(one.body.text) === withoutIds(other.body.text);
+}
+
+/** Gets new tokens from the recorded requests that gave the old ones. `before`: the members that come first. */
+async function succeedsInOwnSession(
+  route: JourneyRoute,
+  before: readonly string[],
+  one: FixedRequest,
+  tokens: readonly string[],
+  start: Start,
+): Promise<boolean> {
+  const earlier = route.all.slice(0, route.all.indexOf(route.request));
+  const sources = tokens.map((token) => earlier.findLast(({ response }) => renewedIn(response, response, token)));
+  const { end } = await route.run.plays.send(sequenceTrial("clean", [], start), async (play) => {
+    const renewed = new Map<string, string>();
+    for (const member of before) await play.send([member], 0);
+    for (const source of earlier.filter((other) => sources.includes(other))) {
+      const outcome = await sendWith(route, play, source, "for a new session", renewed);
+      for (const token of tokens) {
+        const value = outcome?.kind === "responded" && renewedIn(outcome, source.response, token);
+        if (value) renewed.set(token, value);
+      }
+    }
+    await sendWith(route, play, one, "in a new session", renewed);
+  });
+  return end.responses.at(-1)?.reading === "success";
+}
+
+/** What a response has in the cookie, the header, or the place of its body where the recorded one has the token. */
+function renewedIn({ headers, body }: Responded, recorded: Responded, token: string): string | undefined {
+  const [cookie] = [...cookiesIn(recorded.headers)].find(([, value]) => value === token) ?? [];
+  if (cookie !== undefined) return cookiesIn(headers).get(cookie);
+  const [header] = Object.entries(recorded.headers).find(([, value]) => value === token) ?? [];
+  if (header !== undefined) return headers[header];
+  const at = recorded.body.text.indexOf(token);
+  if (at <= 0) return undefined;
+  const context = recorded.body.text.slice(Math.max(0, at - CONTEXT_CHARACTERS), at);
+  return body.text.split(context)[1]?.match(/^[\w%+/=.~:-]+/)?.[0];
+}
+
+async function sendWith(
+  { run }: JourneyRoute,
+  play: Play,
+  one: FixedRequest,
+  words: string,
+  tokens: ReadonlyMap<string, string>,
+): Promise<Outcome | undefined> {
+  const request = [...tokens].reduce((old, [from, to]) => withToken(old, from, to), one.request);
+  keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
+  const name = `${one.name} ${words}`;
+  run.plays.requests.set(name, { ...one, name, request });
+  await play.send([name], 0);
+  return play.outcomes.at(-1);
+}
+
+function withToken(request: HttpRequest, from: string, to: string): HttpRequest {
+  const headers = headersOf(request).map(
+    ([name, value]) => [name, /^cookie$/i.test(name) ? value.replaceAll(from, () => to) : value] as const,
+  );
+  return withReplaced(changed(request, { headers }), from, to);
+}

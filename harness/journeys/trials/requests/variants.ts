@@ -1,0 +1,122 @@
+import { isNumeric } from "../../../model/run/state-changes.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { isSecretHeader } from "../../../model/target/secret-names.ts";
+import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { changedRows } from "../../play/checkpoint.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import { bodyFieldsOf } from "../../record/body-fields.ts";
+import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+
+const FIELDS_MAX = 24;
+const USERS_MAX = 2;
+const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZG";
+
+export interface OfOtherUser extends FixedRequest {
+  /** The request whose credentials it has. */
+  readonly donor: JourneyRequest;
+}
+
+/** The same key with another value, for each field of the body. */
+export function withOtherFields(one: JourneyRequest): readonly FixedRequest[] {
+  return bodyFieldsOf(one.request)
+    .filter(({ value }) => String(value) !== one.key)
+    .slice(0, FIELDS_MAX)
+    .map(({ name, value, set }) => ({
+      ...copyOf(one, `with another ${name}`, set(otherValue(value))),
+      otherField: name,
+    }));
+}
+
+/** The same request and key, with the credentials of another request. */
+export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]): readonly OfOtherUser[] {
+  const own = credentialsOf(one);
+  const others = new Map(all.map((other) => [String(credentialsOf(other)), other]));
+  const names = (pairs: typeof own): string => String(pairs.map(([name]) => name.toLowerCase()).sort());
+  return [...others]
+    .filter(([text, other]) => text !== String(own) && names(credentialsOf(other)) === names(own))
+    .slice(-USERS_MAX)
+    .map(([, other]) => {
+      const headers = [...headersOf(one.request).filter(([name]) => !isCredential(name)), ...credentialsOf(other)];
+      return { ...copyOf(one, `as the user of ${other.name}`, changed(one.request, { headers })), donor: other };
+    });
+}
+
+/** With the key that an earlier request to another URL or of another user has used. */
+export function withUsedKeys(one: JourneyRequest, all: readonly JourneyRequest[]): readonly FixedRequest[] {
+  const scopeOf = (other: JourneyRequest): string => `${other.request.path} ${credentialsOf(other)}`;
+  return all
+    .slice(0, all.indexOf(one))
+    .filter((other) => other.onceBy === one.onceBy && other.key !== one.key && scopeOf(other) !== scopeOf(one))
+    .slice(-USERS_MAX)
+    .flatMap(({ name, key }) => (key ? withKey(one, `with the key of ${name}`, key) : []));
+}
+
+export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean {
+  return String(credentialsOf(one)) === String(credentialsOf(other));
+}
+
+/** Another operation with the same payload. A request without a key is one already. `number`: from 1. */
+export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
+  if (one.key === undefined) return one;
+  const digits = String(number).padStart(2, "0");
+  const key = nudged(one.key.slice(0, -2)) + digits;
+  return withKey(one, number === 1 ? "with a new key" : `with new key ${number}`, key);
+}
+
+/** The other request, for the row that this one changes. Undefined: they change no two rows of one table that they name. */
+export function aimedAt(one: JourneyRequest, other: JourneyRequest): FixedRequest | undefined {
+  const [ours, theirs] = [namedRows(one), namedRows(other)];
+  for (const { place, id } of other.isSigned ? [] : theirs) {
+    const own = ours.find((row) => row.place === place && row.id !== id);
+    if (own === undefined) continue;
+    const parts = other.request.path.split("/");
+    // A small number may also be an amount in the body.
+    const request = parts.includes(id)
+      ? changed(other.request, { path: parts.with(parts.lastIndexOf(id), own.id).join("/") })
+      : withReplaced(other.request, id, own.id);
+    return copyOf(other, "for the same object", request);
+  }
+  return undefined;
+}
+
+/** The rows that a request changes, each with a value by which its path or a field names it. */
+function namedRows({ request, before, settled }: JourneyRequest): readonly { place: string; id: string }[] {
+  const values = new Set([...request.path.split(/[/?]/), ...fieldsOf(request).values()]);
+  return changedRows(before, settled).flatMap(({ place, table, before: row = {} }) =>
+    Object.entries(row).flatMap(([column, id]) =>
+      id && values.has(id) && (table.key.includes(column) || !isNumeric(id)) ? { place: `${place}.${column}`, id } : [],
+    ),
+  );
+}
+
+function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
+  return { ...copyOf(one, words, withReplaced(one.request, one.key ?? "", key)), key };
+}
+
+export function copyOf(
+  { name, route, response, tookMs, dependencies, onceBy, key }: JourneyRequest,
+  words: string,
+  request: HttpRequest,
+): FixedRequest {
+  // A changed secret differs from the recorded one only in its last character.
+  keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
+  return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key };
+}
+
+function credentialsOf({ request }: JourneyRequest) {
+  return headersOf(request).filter(([name]) => isCredential(name));
+}
+
+function isCredential(header: string): boolean {
+  return isSecretHeader(header) || /^x-.*(tenant|user|account|org|customer|merchant)/i.test(header);
+}
+
+function otherValue(value: unknown): unknown {
+  return typeof value === "number" ? value + 1 : typeof value === "boolean" ? !value : nudged(String(value));
+}
+
+/** The last letter or digit becomes the next of its kind, so that the text keeps its form. */
+function nudged(text: string): string {
+  return text.replace(/[a-z\d](?=[^a-z\d]*$)/i, (last) => NEXT.charAt(NEXT.indexOf(last) + 1));
+}

@@ -1,0 +1,205 @@
+/** One journey in one environment: its recording, its routes, and their trials. */
+
+import { counted } from "../../../core/counted.ts";
+import { grouped } from "../../../core/grouped.ts";
+import { suggestion } from "../../../core/nearest-name.ts";
+import { until } from "../../../environment/until.ts";
+import type { Contract } from "../../../model/target/contract.ts";
+import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
+import type { TrialTools } from "../../../runner/trials/trial.ts";
+import type { Checkpoint } from "../../play/checkpoint.ts";
+import { CleanPlays } from "../../play/clean-plays.ts";
+import type { RestorableTarget } from "../../play/restorable-target.ts";
+import { RestoredRun } from "../../play/restored-run.ts";
+import { findWriters, type Writer } from "../../record/find-writers.ts";
+import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
+import { keyAt } from "../../record/once-evidence.ts";
+import { type Pauses, type RecordedTest, recordTest, TestFailure } from "../../record/record-test.ts";
+import { unreadBodies } from "../../record/request-content.ts";
+import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
+import { isEntrance, type JourneyRoute, laterThan } from "../journey-route.ts";
+import { placeInWords } from "../keys/key-place.ts";
+import { learnRepeat } from "../own-trials.ts";
+import { NOT_BEGUN } from "../phases.ts";
+import type { Agenda } from "./agenda.ts";
+import { compareWithSnapshot } from "./saved-repeats.ts";
+
+const HEALERS_MAX = 4;
+
+type Choice = (request: JourneyRequest) => boolean;
+
+export class JourneyRun {
+  /** By name, in the order of the journey. */
+  readonly routes = new Map<string, JourneyRoute>();
+  readonly omitted = new Set<string>();
+  readonly name: string;
+  readonly file: JourneyFile;
+  readonly tools: TrialTools;
+  readonly target: RestorableTarget;
+  readonly obstacles = new Set<string>();
+  readonly agenda: Agenda;
+  /** The recorded routes that seem to write, until their clean plays have ended. A run that ends before still lists them. */
+  #waiting: readonly JourneyRoute[] = [];
+  /** The routes of the first recording are known. */
+  #isSurveyed = false;
+  #start: Checkpoint | undefined;
+  /** From the first recording. */
+  #roles: JourneyRoles | undefined;
+  #pauses: Pauses = "short";
+
+  constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda: Agenda) {
+    this.agenda = agenda;
+    this.name = name;
+    this.file = file;
+    this.tools = tools;
+    this.target = target;
+  }
+
+  /** Records the test, and makes the routes that are wanted. */
+  async record(isWanted: Choice): Promise<readonly JourneyRoute[]> {
+    return this.#routesAmong(await this.#recordRequests(), isWanted);
+  }
+
+  /** The first recording of a run with trials. `onRecorded` gets the number of routes that seem to write. */
+  async begin(isWanted: Choice, onRecorded: (routes: number) => void): Promise<void> {
+    const all = await this.#recordRequests();
+    const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
+    const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
+    onRecorded(distinct.length);
+    this.#waiting = await Promise.all(
+      distinct.map((request) => {
+        const plays = new CleanPlays(this.tools, this.target, request, request.before);
+        return this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
+      }),
+    );
+    await this.#routesAmong(all, isWanted);
+    this.#waiting = [];
+  }
+
+  get #contract(): Contract | undefined {
+    return contractOfJourney(this.tools.stage.target, this.file);
+  }
+
+  /** For the history. */
+  get listed(): readonly JourneyRoute[] {
+    return [...this.routes.values(), ...this.#waiting.filter(({ run }) => !this.routes.has(run.name))];
+  }
+
+  /** Call it before the trials of new routes. */
+  compareRepeats(): void {
+    compareWithSnapshot(this.routes.values(), this.file, this.tools.stage.target.updatesSnapshots);
+    this.#isSurveyed = true;
+  }
+
+  /** The next recording waits longer for late work. False: that changes nothing. */
+  slowDown(): boolean {
+    if (this.#pauses !== "short") return false;
+    this.#pauses = "long";
+    return true;
+  }
+
+  /** For a further environment. Resolves to the routes that behave here as they do in the first one. */
+  async follow(first: JourneyRun, isQuick: boolean): Promise<readonly JourneyRoute[]> {
+    const { signal } = this.tools.stage;
+    this.#pauses = first.#pauses;
+    const all = await this.#recordRequests();
+    await until(() => first.#isSurveyed || signal.aborted, Infinity);
+    // Only now, so that a slow start of this environment cannot hide a place from the first one.
+    this.target.noise = first.target.noise;
+    this.#roles = first.#roles;
+    const routes = await this.#routesAmong(all, ({ name, shape }) => {
+      const { request, run } = first.routes.get(name) ?? {};
+      return (
+        request?.shape === shape && run !== undefined && !run.facts.notTested && !(isQuick && run.writesOnlyRecords)
+      );
+    });
+    return routes.filter(({ run: { name, facts } }) => {
+      const theirs = first.routes.get(name)?.run.facts;
+      const isSame = !facts.notTested && facts.repeat?.effect === theirs?.repeat?.effect && !theirs?.notTested;
+      // The judge will read these trials with the facts of the first environment.
+      return isSame && Object.assign(facts, theirs);
+    });
+  }
+
+  async #recordRequests(): Promise<readonly JourneyRequest[]> {
+    const { stage } = this.tools;
+    stage.trialWatch?.tell(`recording ${this.name}`);
+    const recorded = await this.#recordTest();
+    const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
+    const all = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
+    this.#noteGaps(recorded, all);
+    stage.trialWatch?.tell(`${counted(all.length, "request")} recorded. Clean plays show which of them write`);
+    return all;
+  }
+
+  async #routesAmong(all: readonly JourneyRequest[], isWanted: Choice): Promise<readonly JourneyRoute[]> {
+    const routes: JourneyRoute[] = [];
+    const writers = await findWriters(this.tools, this.target, all, isWanted);
+    this.#roles ??= await rolesIn(this.tools, this.target, all);
+    for (const writer of writers) routes.push(await this.routeOf(writer, all));
+    return routes;
+  }
+
+  async #recordTest(): Promise<RecordedTest> {
+    if (this.#start !== undefined) await this.target.restore(this.#start, { restarts: true });
+    this.target.isRestartUseless = false;
+    this.#start ??= await this.target.checkpoint();
+    try {
+      return await recordTest(this.tools.stage, this.target, this.name, this.file, this.#pauses);
+    } catch (error) {
+      if (!(error instanceof TestFailure)) throw error;
+      if (error.mayNeedHaste) this.#pauses = "none";
+      else if (await this.target.rights.giveBack()) this.#pauses = "short";
+      else throw error;
+      return this.#recordTest();
+    }
+  }
+
+  #noteGaps({ hasUpgrades }: RecordedTest, all: readonly JourneyRequest[]): void {
+    if (hasUpgrades) this.omitted.add(`the messages of ${this.name} over WebSockets were not tested`);
+    for (const sentence of unreadBodies(all)) this.omitted.add(sentence);
+    const contract = this.#contract;
+    if (contract !== undefined && all.every(({ request }) => keyAt(request, contract.key) === undefined))
+      this.omitted.add(
+        `\`contract\` was not checked, because no request of ${this.name} has a key in ${placeInWords(contract.key)}. Let the test send one, or set \`contract.key.placement\``,
+      );
+    const { snapshot, saved } = this.file;
+    if (snapshot && !saved && !this.tools.stage.target.updatesSnapshots)
+      this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
+    const known = [...new Set(all.map(({ route }) => route))];
+    for (const [route, answer] of Object.entries(this.file.routes ?? {})) {
+      if ([...known, ...all.map((one) => one.formerRoute)].map(plainRoute).includes(plainRoute(route))) continue;
+      const text = `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`;
+      (answer === "once" ? this.obstacles : this.omitted).add(text);
+    }
+  }
+
+  async #madeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
+    const { request, plays, isRefused = false } = writer;
+    const facts = await factsOf(writer, all, this.name, this.#roles);
+    const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
+    return { request, run, all, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
+  }
+
+  async routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
+    const { request, plays, problem } = writer;
+    const route = await this.#madeOf(writer, all);
+    const { run } = route;
+    plays.isEntrance = isEntrance(request, all);
+    run.later = laterThan(route)
+      .filter((one) => one.isScheduled || one.onceBy === "event")
+      .slice(0, HEALERS_MAX);
+    const earlier = this.routes.get(request.name)?.run;
+    if (earlier?.facts.repeat && problem !== undefined) return route;
+    if (earlier?.facts.repeat) run.takeOver(earlier);
+    // Planted defects need a trial on this recording.
+    if (earlier) this.agenda.doneOn(request.name).delete("bursts");
+    this.routes.set(request.name, route);
+    if (problem === undefined) await learnRepeat(run);
+    if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
+      run.omitted.add(
+        "some routes work only on the replica that was recorded, so their duplicates went to one process",
+      );
+    return route;
+  }
+}

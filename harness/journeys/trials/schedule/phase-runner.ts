@@ -1,0 +1,132 @@
+/** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expiredTokenIn } from "../../play/expired-token.ts";
+import { ControlLost } from "../../play/restored-run.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { jobOf } from "../own-trials.ts";
+import { isDue, type ListedPhase } from "../phases.ts";
+import type { Agenda } from "./agenda.ts";
+
+const LOOK_EVERY_MS = 20;
+/** After this time in one phase, a route lets the others go first. */
+const TURN_MS = 15_000;
+
+/** The journey in its first environment. */
+interface Shared {
+  readonly agenda: Agenda;
+  readonly routes: ReadonlyMap<string, JourneyRoute>;
+}
+
+export class PhaseRunner {
+  readonly #agenda: Agenda;
+  readonly #all: readonly JourneyRoute[];
+  readonly #routes: readonly JourneyRoute[];
+  readonly #isQuick: boolean;
+  #restarts: "none" | "harmless" | "end-sessions" = "none";
+
+  constructor(shared: Shared, routes: readonly JourneyRoute[], isQuick: boolean) {
+    this.#agenda = shared.agenda;
+    this.#all = [...shared.routes.values()];
+    this.#routes = routes;
+    this.#isQuick = isQuick;
+  }
+
+  /** Resolves when each route has had these phases, or no longer plays clean here. */
+  async run(phases: readonly ListedPhase[]): Promise<void> {
+    const { busy, slow } = this.#agenda;
+    let restarted: JourneyRoute | undefined;
+    for (;;) {
+      const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
+      if (open.length === 0 && !this.#agenda.reopen()) return;
+      const free = open.filter(({ route }) => !busy.has(route.run.name));
+      // The memory of the service suits a route that has had a restart, until another route plays.
+      const next =
+        free.find(({ route }) => route === restarted) ?? free.find(({ route }) => !slow.has(route.run.name)) ?? free[0];
+      if (next === undefined) await sleep(LOOK_EVERY_MS);
+      else {
+        const { phase, route } = next;
+        const { name, plays } = route.run;
+        const { restartCount } = plays;
+        busy.add(name);
+        await this.#take(phase, route).finally(() => busy.delete(name));
+        if (plays.restartCount > restartCount && !plays.restoring.restarts) restarted = route;
+      }
+    }
+  }
+
+  #lacking({ title }: ListedPhase): readonly JourneyRoute[] {
+    const agenda = this.#agenda;
+    return this.#routes.filter(
+      ({ run }) => !run.facts.notTested && agenda.isDue(run.name) && !agenda.doneOn(run.name).has(title),
+    );
+  }
+
+  async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+    const { run } = route;
+    if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
+    if (this.#gets(phase, route) && isDue(phase, this.#agenda.choice)) {
+      run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
+      const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
+      if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);
+    }
+    if (!run.facts.notTested) this.#agenda.doneOn(run.name).add(phase.title);
+  }
+
+  /** A route that has had a restart would need another one after the others. */
+  #turnMsOf({ restarts }: ListedPhase, { run }: JourneyRoute): number {
+    const keepsTurn = restarts || this.#routes.length === 1 || run.plays.restartCount > 0;
+    return keepsTurn || this.#agenda.slow.has(run.name) ? Infinity : TURN_MS;
+  }
+
+  #gets({ isBasic }: ListedPhase, { run }: JourneyRoute): boolean {
+    return isBasic || !this.#isQuick || !(run.writesOnlyRecords || run.plays.isCostly);
+  }
+
+  async #playWithRestarts(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+    const { run } = route;
+    if (this.#restarts === "none") {
+      // A token that has expired by now must not look like a session that a kill has ended.
+      for (const one of this.#lacking(phase).filter((other) => this.#gets(phase, other)))
+        await unlessControlIsLost(one, "last clean play", () => one.run.control());
+      this.#restarts = "harmless";
+    }
+    if (run.facts.notTested) return;
+    if (this.#restarts === "harmless") await this.#play(phase, route);
+    if (this.#restarts === "harmless" && (!run.facts.notTested || expiredTokenIn(route.request.request))) return;
+    delete run.facts.notTested;
+    this.#restarts = "end-sessions";
+    run.omitted.add("some kills were not tested: after a restart, the service no longer accepts the recorded requests");
+  }
+
+  async #play(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+    const { run } = route;
+    const extent = { isQuick: this.#isQuick, triesJob: !this.#isQuick || (await this.#isFirstWithJob(phase, route)) };
+    await unlessControlIsLost(route, phase.title, () => run.controlled(() => phase.play(route, extent, this.#all)));
+  }
+
+  async #isFirstWithJob(phase: ListedPhase, route: JourneyRoute): Promise<boolean> {
+    const job = await jobOf(route.run);
+    for (const one of this.#all.slice(
+      0,
+      this.#all.findIndex(({ run }) => run.name === route.run.name),
+    ))
+      if (!one.run.facts.notTested && (await jobOf(one.run)) === job && this.#gets(phase, one)) return false;
+    return true;
+  }
+}
+
+async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
+  const { length } = run.trials;
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof ControlLost)) throw error;
+    // Each second play has had a control of its own.
+    run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
+    run.facts.notTested = `during the ${title}, ${error.message}`;
+  }
+}
+
+function fewTrials(route: string): string {
+  return `${route} needs a slow restart for its plays, and seems to be an installer or a sign-in. So --quick gave it no errors and kills, and few races`;
+}

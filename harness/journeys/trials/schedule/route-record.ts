@@ -1,0 +1,83 @@
+/** What the history gets about one route of a journey. */
+import { routeLine, siteOf } from "../../../model/run/outbound.ts";
+import type { RestoredGroup } from "../../../model/run/related.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { unreachedRoutes } from "../../../model/target/untested.ts";
+import { tablesIn } from "../../play/checkpoint.ts";
+import { trialsApart } from "../../play/restored-run.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { gapInWords } from "../phases.ts";
+import type { JourneyRun } from "./journey-run.ts";
+
+const MISSED_JOB =
+  "most trials did not reach its job. Let the worker poll at least once a second in tests, without a backoff";
+
+/** `isWhole`: the route was meant to get all phases. */
+export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RestoredGroup {
+  const { run, all } = route;
+  const key = journey.agenda.keyChecks.of(route);
+  const { secrets, running, target } = journey.tools.stage;
+  const group = run.record();
+  const { notTested: problem, answer } = group.restored;
+  const isIncurable = problem !== undefined && journey.agenda.incurable.has(run.name);
+  const isOpen = isWhole && answer !== "untested" && !isIncurable;
+  const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
+  const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may cure this: ");
+  const notTested = reasons || (run.findings.hasMissedJob ? MISSED_JOB : undefined);
+  const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
+  const undeclared = (running.dependencies?.log.calls ?? [])
+    .filter(({ result }) => result === "undeclared")
+    .map((call) => `the mock refused ${siteOf(call)}: add \`${routeLine(call)}\``);
+  const tested = [...journey.routes.values()].map(({ request }) => request.route);
+  const doubts = journey.target.noise.doubts.of(group.restored.route, tested);
+  const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared, ...doubts]);
+  const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
+  if (unsteady.length > 0)
+    obstacles.add(
+      `equal plays write some places differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
+    );
+  const timed = ofTimers.length > 0 ? [`not compared, because a timer writes them: ${ofTimers.join(", ")}`] : [];
+  const expiring = [...journey.target.noise.expiringIn(run.facts.route)];
+  if (expiring.length > 0)
+    timed.push(`not compared, because only some equal plays write these keys, which expire: ${expiring.join(", ")}`);
+  const [first] = journey.routes.keys();
+  const sent = all.map(({ request }) => `${request.method} ${request.path}`);
+  const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
+  return {
+    ...group,
+    restored: {
+      ...group.restored,
+      ...(key && { key }),
+      ...(unreached && { unreached }),
+      ...(lack !== undefined && { isUnfinished: true }),
+      ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
+    },
+    tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
+    omitted: [
+      ...group.omitted,
+      ...timed,
+      ...journey.omitted,
+      ...journey.target.uncompared,
+      ...journey.target.rights.bypassed,
+    ],
+    obstacles: [...obstacles].map((one) => redacted(one, secrets)),
+  };
+}
+
+/** Adds what another environment has recorded about the same route. */
+export function joinedRecords(own: RestoredGroup, other: RestoredGroup): RestoredGroup {
+  return {
+    ...own,
+    members: [...new Set([...own.members, ...other.members])],
+    restored: {
+      ...own.restored,
+      onceBy: { ...other.restored.onceBy, ...own.restored.onceBy },
+      requests: { ...other.restored.requests, ...own.restored.requests },
+      varyingWith: { ...other.restored.varyingWith, ...own.restored.varyingWith },
+      missedTrials: [own, other].flatMap(({ restored }) => restored.missedTrials ?? []),
+    },
+    trials: [...own.trials, ...trialsApart(other)],
+    omitted: [...new Set([...own.omitted, ...other.omitted])],
+    obstacles: [...new Set([...own.obstacles, ...other.obstacles])],
+  };
+}

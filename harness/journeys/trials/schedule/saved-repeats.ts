@@ -1,0 +1,31 @@
+/** Compares what the repeats of a journey do with its snapshot, and leaves the result in the facts of each route. */
+import { grouped } from "../../../core/grouped.ts";
+import { repeatOf } from "../../../model/run/restored.ts";
+import {
+  isSafeRepeat,
+  type JourneyFile,
+  lostSafety,
+  plainRoute,
+  type RepeatEffect,
+} from "../../../model/target/journeys.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+
+/** `isUpdated`: this run will write the snapshot. */
+export function compareWithSnapshot(routes: Iterable<JourneyRoute>, { saved }: JourneyFile, isUpdated = false): void {
+  if (saved === undefined) return;
+  // One former name may stand for several routes. Its line then has the repeats of all of them, in their order.
+  const lineOf = ({ request: { route, formerRoute } }: JourneyRoute): string =>
+    plainRoute(saved[plainRoute(route)] || !saved[plainRoute(formerRoute)] ? route : formerRoute);
+  const unanswered = [...routes].filter(({ run }) => run.facts.answer === undefined);
+  for (const [line, same] of grouped(unanswered, lineOf)) {
+    const [was, ways] = [saved[line] ?? [], same.map(({ run }) => run.facts)];
+    const now = ways.map((facts) => repeatOf(facts)?.effect);
+    for (const [index, facts] of ways.entries()) {
+      const [before, effect] = [was[index], now[index]];
+      if (effect === undefined) continue;
+      const isLike = (one: RepeatEffect): boolean => (isSafeRepeat(effect) ? isSafeRepeat(one) : one === effect);
+      if (effect === "runs-again" && before && isSafeRepeat(before) && lostSafety(was, now)) facts.wasSafe = before;
+      else if (!isUpdated && !was.some(isLike)) facts.isUnsaved = true;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+/** Leads the routes of a journey through the tiers. A route that does not play clean is cured within its tier. */
+
+import { TestFailure } from "../../record/record-test.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { phasesUpTo, TIERS } from "../phases.ts";
+import type { JourneyRun } from "./journey-run.ts";
+import { PhaseRunner } from "./phase-runner.ts";
+import { curedByRestarts } from "./restart-cure.ts";
+
+/** Limit for the new recordings of one tier. Each further one must have helped a route. */
+const RECORDINGS_MAX = 5;
+
+export class Tiers {
+  readonly #journey: JourneyRun;
+  readonly #isQuick: boolean;
+  /** The routes of the last new recording. */
+  #renewed: readonly JourneyRoute[] = [];
+
+  constructor(journey: JourneyRun, isQuick: boolean) {
+    this.#journey = journey;
+    this.#isQuick = isQuick;
+  }
+
+  async playAll(): Promise<void> {
+    const { agenda, routes } = this.#journey;
+    for (const tier of TIERS.keys()) {
+      agenda.tier = tier;
+      const isLast = tier === TIERS.length - 1;
+      const renewed = this.#renewed.filter((one) => routes.get(one.run.name) === one);
+      // What has expired once will expire again, so those routes do not wait. But a kill may end the sessions of all.
+      if (!isLast) for (const route of renewed) await this.#play([route]);
+      const all = [...new Set([...renewed, ...routes.values()])];
+      // A slow route that has failed has its verdict, so it waits for those that have none.
+      const decided = all.filter(({ run }) => !isLast && agenda.slow.has(run.name) && run.findings.failureCount > 0);
+      const open = all.filter((one) => !decided.includes(one));
+      await this.#play(open.filter(({ run }) => !run.plays.restoring.restarts));
+      await this.#play(open.filter(({ run }) => run.plays.restoring.restarts));
+      await this.#play(decided);
+      if (tier === 0) await this.#restartFor(all);
+      await this.#renew();
+    }
+  }
+
+  #play(routes: readonly JourneyRoute[]): Promise<void> {
+    const journey = this.#journey;
+    journey.compareRepeats();
+    for (const { run } of routes)
+      if (run.plays.restoring.restarts && run.plays.hasSlowRestarts) journey.agenda.slow.add(run.name);
+    return new PhaseRunner(journey, routes, this.#isQuick).run(phasesUpTo(journey.agenda.tier));
+  }
+
+  /** Each route has its trials while the memory of the service suits it. Those that restart anyway come last. */
+  async #restartFor(routes: readonly JourneyRoute[]): Promise<void> {
+    const restarting: JourneyRoute[] = [];
+    for await (const cured of curedByRestarts(this.#journey, routes))
+      if (cured.run.plays.restoring.restarts) restarting.push(cured);
+      else await this.#play([cured]);
+    await this.#play(restarting);
+  }
+
+  /** A token or a signature may have expired. Or late work has landed in the checkpoint of the next request. */
+  async #renew(): Promise<void> {
+    const journey = this.#journey;
+    const { agenda, target, tools } = journey;
+    for (let left = RECORDINGS_MAX; left > 0 && this.#open.length > 0; left -= 1) {
+      const [doneBefore, open] = [agenda.doneCount, this.#open];
+      const neverClean = () => open.filter((name) => agenda.doneOn(name).size === 0);
+      if (neverClean().some((name) => !journey.routes.get(name)?.isRefused)) journey.slowDown();
+      tools.stage.trialWatch?.tell(`recording ${journey.name} again, for ${open.join(", ")}`);
+      target.isLastResort = true;
+      this.#renewed = await journey
+        .record(({ name }) => open.includes(name))
+        .catch((error: unknown) => (error instanceof TestFailure ? [] : Promise.reject(error)));
+      await this.#play(this.#renewed);
+      await this.#restartFor(this.#renewed);
+      const mayHelp = agenda.doneCount > doneBefore || (neverClean().length > 0 && journey.slowDown());
+      if (!mayHelp) break;
+    }
+    for (const name of this.#open) agenda.incurable.add(name);
+  }
+
+  /** The routes that lack trials of this tier. */
+  get #open(): readonly string[] {
+    const { agenda, routes } = this.#journey;
+    const lacksTrials = (name: string) => phasesUpTo(agenda.tier).some(({ title }) => !agenda.doneOn(name).has(title));
+    return [...routes].flatMap(([name, { run }]) =>
+      run.facts.answer !== "untested" && agenda.isDue(name) && lacksTrials(name) && !agenda.incurable.has(name)
+        ? name
+        : [],
+    );
+  }
+}

@@ -1,0 +1,107 @@
+/** Sends many requests of one kind in turn, and races the next two. */
+
+import { counted } from "../../core/counted.ts";
+import { Failure } from "../../core/fail.ts";
+import { until } from "../../environment/until.ts";
+import type { AfterRepeats, TrialPlan } from "../../model/run/trial-plan.ts";
+import { endingWith } from "../../plan/trials/trial-steps.ts";
+import type { Play } from "../play/play.ts";
+import { type JourneyRoute, join } from "./journey-route.ts";
+import { type Extent, handlerOf, tryHolds } from "./own-trials.ts";
+import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "./plans/route-plans.ts";
+import { furtherObjects } from "./requests/further-objects.ts";
+import { withRaised } from "./requests/raised-amounts.ts";
+import { type Series, siblingsOf } from "./requests/siblings.ts";
+import { isRefusedForSession } from "./requests/used-sessions.ts";
+
+const LATE_COMMIT_MS = 400;
+const LOOK_EVERY_MS = 20;
+
+export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
+
+/** Makes the checkpoint and the requests of a recipe again. */
+export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): Promise<void> {
+  const series = await seriesOf(route, limit);
+  if (series === null) throw new Failure("usage", `${route.run.name} can no longer be varied: run all of it again`);
+  await startAfter(route, series, limit);
+}
+
+export async function seriesOf(route: JourneyRoute, { raised, objects }: SeriesKind): Promise<Series | null> {
+  if (objects !== undefined) return furtherObjects(route, objects, raised);
+  const nth = await siblingsOf({ ...route, request: withRaised(route.request, raised) });
+  return nth && { nth, length: Infinity, from: {} };
+}
+
+export async function raceAfter(
+  route: JourneyRoute,
+  series: Series,
+  limit: AfterRepeats,
+  extent: Extent,
+): Promise<void> {
+  const { run } = route;
+  const { plays } = run;
+  const { one, other, ...start } = await startAfter(route, series, limit);
+  const alone = await plays.of([one], start);
+  if (alone.play.open.length > 0) return;
+  const { responses, changes } = (await plays.of([one, other], start)).trial.end;
+  const { reading } = responses.at(-1) ?? {};
+  // The search for the limit was wrong, if there is room for both.
+  if (!limit.hasRoom && reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes)) return;
+  // An error may only mean that the service was not made for such amounts.
+  if (limit.raised && reading !== "refusal") return;
+  if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
+  const handler = await handlerOf(run, one, start);
+  const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
+  const plans: readonly TrialPlan[] = [
+    // The refusal must leave nothing. It may mark an object of its own as failed.
+    ...(limit.objects || limit.hasRoom || reading === "success"
+      ? []
+      : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
+    ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
+    ...burstTrials(ours, other),
+  ];
+  const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
+  // The jobs come first, because they may also meet by chance in the other trials.
+  for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
+    await tryHolds(run, some.map(fromStart), handler, extent);
+}
+
+/** Makes the checkpoint after so many requests, and names the next two. */
+export async function startAfter(route: JourneyRoute, series: Series, start: AfterRepeats) {
+  const { plays } = route.run;
+  const { repeats, objects, hasRoom } = start;
+  const earlier = counted(repeats, objects ? "other object" : "such request");
+  const after = hasRoom ? `after ${earlier}` : `when ${earlier} had left room for one more`;
+  const story = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
+  if (!plays.checkpoints.has(story)) {
+    await acceptedOf(route, series, repeats);
+    await plays.keepAs(story);
+  }
+  return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
+}
+
+/** Infinity: none was refused. */
+export async function acceptedOf(route: JourneyRoute, series: Series, most: number): Promise<number> {
+  const { plays } = route.run;
+  let accepted = Infinity;
+  await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
+    accepted = await repeatUntilRefused(route, series, play, Math.min(most, series.length));
+  });
+  await plays.target.settle(plays.quietMs);
+  return accepted;
+}
+
+async function repeatUntilRefused(route: JourneyRoute, { nth }: Series, play: Play, most: number): Promise<number> {
+  const { plays } = route.run;
+  for (let count = 0; count < most; count += 1) {
+    const before = play.end.changes;
+    const [response] = await play.send([join(route, nth(count + 1))], 0);
+    if (play.hasMetRateLimit) break;
+    if (response?.reading !== "success") return count;
+    // A page refuses with the status of a success. A service may also commit after its response.
+    const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
+    if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT_MS, LOOK_EVERY_MS))) return count;
+    if (count === 0) await play.look();
+  }
+  return Infinity;
+}

@@ -1,0 +1,40 @@
+/** Finds the rate at which the service broke. Faults and a late generator say nothing about that rate. */
+
+import type { LoadReport, LoadStep } from "../load-report.ts";
+import { isLate } from "../load-steps.ts";
+
+/** The steps that test whether the service holds a rate. */
+export const RATE_KINDS: readonly LoadStep["kind"][] = ["rate", "search", "confirm", "overload"];
+
+export interface Limit {
+  readonly held: LoadStep | null;
+  /** The lowest rate above `held` that the service did not hold. */
+  readonly broken: LoadStep | null;
+  /** Instead of `broken`: the generator fell behind at this rate. */
+  readonly late: LoadStep | null;
+}
+
+/** The steps that offered a rate without a fault, the lowest rate first. */
+export function rateSteps({ steps, disruptions }: LoadReport): LoadStep[] {
+  const faults = disruptions.filter(({ id }) => id !== "overload");
+  const hasFault = ({ atMs, durationMs }: LoadStep): boolean =>
+    faults.some((fault) => fault.atMs < atMs + durationMs && fault.untilMs + (fault.recoveryMs ?? 0) > atMs);
+  return steps
+    .filter((step) => RATE_KINDS.includes(step.kind) && (step.isHeld || !hasFault(step)))
+    .sort((one, other) => one.offeredRate - other.offeredRate);
+}
+
+/** It must agree with the headline on when the generator is the limit. */
+export function limitOf(report: LoadReport): Limit {
+  const { steps, load, ending, generatorFailure } = report;
+  const held = steps[report.held ?? -1] ?? null;
+  // The last step of a load that ended early is too short to tell.
+  const cut = ending === "done" ? undefined : steps.at(-1);
+  const nearest = rateSteps(report)
+    .filter((step) => !step.isHeld && step !== cut && step.offeredRate > (held?.offeredRate ?? 0))
+    .slice(0, 2);
+  const broken = nearest.find((step) => !isLate(step, report)) ?? null;
+  const lateInSearch = broken === null ? nearest[0] : undefined;
+  const late = (load.mode === "search" ? lateInSearch : steps.find((step) => isLate(step, report))) ?? null;
+  return { held, broken: late === null && generatorFailure === null ? broken : null, late };
+}

@@ -1,0 +1,118 @@
+/** load.html. Its first screen says at which rate the service breaks, and whether it does harm then. */
+
+import type { VNode } from "preact";
+import { machineText } from "../../../bench/report/bench-words.ts";
+import { counted } from "../../../report/reporters/counted.ts";
+import { documentOf } from "../../../report/reporters/html/document.tsx";
+import { dateText, Facts, Notes, Reasons, ResultTop, sentence } from "../../../report/reporters/html/page-parts.tsx";
+import { Proof } from "../../../report/reporters/html/proof.tsx";
+import { readable } from "../../../report/reporters/html/readable.ts";
+import { proofBlocks } from "../../../report/reporters/proof-table.ts";
+import { clockText } from "../charts/chart-axis.ts";
+import { CHART_STYLE } from "../charts/chart-style.ts";
+import { passingShard } from "../load-lines.ts";
+import type { LoadReport } from "../load-report.ts";
+import { doubtLines, watchedLines } from "../load-watched.ts";
+import { LOAD_INTERRUPTED } from "../load-words.ts";
+import { LoadBaseline } from "./load-baseline.tsx";
+import { headroomOf } from "./load-marks.tsx";
+import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
+import { LoadThresholds, Operations, Requests, Shards, Steps } from "./load-sections.tsx";
+import { Summary } from "./load-summary.tsx";
+import { modeText } from "./load-texts.ts";
+import { PeakChart, ThroughputChart } from "./load-throughput.tsx";
+import { LatencyChart, RateChart } from "./load-time-charts.tsx";
+import { LoadViolations } from "./load-violations.tsx";
+
+const TEXT_CHARACTERS_MAX = 4_000;
+
+export function loadPage(given: LoadReport): string {
+  const report = readable(given, TEXT_CHARACTERS_MAX);
+  const { result, ending, target, violations, thresholds, disruptions, steps, shards = [] } = report;
+  // Beside harm, only what was not judged belongs on the first screen.
+  const reasons = violations.length === 0 ? report.reasons : report.judged.gaps;
+  const links = {
+    violations: violations.length > 0 && "Violations",
+    operations: report.figures.byOperation !== undefined && (report.load.isOfJourneys ? "Routes" : "Operations"),
+    thresholds: thresholds.length > 0 && "Thresholds",
+    baseline: report.baseline !== undefined && "Baseline",
+    recovery: disruptions.length > 0 && "Recovery",
+    steps: steps.length > 0 && "Steps",
+    shards: shards.length > 0 && counted(shards.length, "shard"),
+    requests: "Requests",
+  };
+  const content = (
+    <>
+      <ResultTop
+        result={ending === "interrupted" && result !== "fail" ? "interrupted" : passingShard(report) ? "shard" : result}
+        name={target}
+        kind={report.shard ? `load, shard ${report.shard.index} of ${report.shard.count}` : "load"}
+        links={links}
+      />
+      <main>
+        <section class="first">
+          <Summary report={report} />
+          <Reasons reasons={reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
+          <Charts report={report} />
+          <Proof blocks={proofBlocks(report.proof ?? [])} />
+          <Notes
+            notes={[...watchedLines(report).map(asSentence), ...doubtLines(report), ...report.notes.map(asSentence)]}
+          />
+        </section>
+        <LoadViolations report={report} />
+        <Operations report={report} />
+        <LoadThresholds report={report} />
+        <LoadBaseline report={report} />
+        <Recoveries report={report} />
+        <Steps report={report} />
+        <Shards report={report} />
+        <Requests report={report} />
+      </main>
+      <footer>
+        <dl>
+          <Facts
+            facts={{
+              Target: `${target} (${report.operation}, contract ${report.contract})`,
+              Run: `${dateText(report.startedAt)}, ${modeText(report)}, ${clockText(report.total.durationMs)}, seed ${report.seed}`,
+              Ended: report.endingMessage,
+              Machine: machineText(report),
+              Again: <code>{report.command}</code>,
+              "Made by": `Idemproof ${report.version}`,
+            }}
+          />
+        </dl>
+      </footer>
+    </>
+  );
+  return documentOf(`${report.headline.join(" ")} · ${target}`, content, CHART_STYLE);
+}
+
+/** Text that begins with a threshold or an id keeps its spelling. */
+function asSentence(text: string): string {
+  return /^[a-z]+ [a-z`]/.test(text) ? sentence(text) : text;
+}
+
+function Charts({ report }: { report: LoadReport }): VNode {
+  if (report.timeline.length === 0) return <p class="rest">The load ended before anything was measured.</p>;
+  const hasPeak = report.peak !== null;
+  const faults = listedFaults(report).length;
+  // Both columns end at the same height.
+  const room = 318 + headroomOf(report) - (hasPeak ? 138 : 0) - (faults > 0 ? 36 + 22 * faults : 0);
+  return (
+    <div class="next charts">
+      <div>
+        <h2>{`${report.load.isOfJourneys ? "Journeys" : "Operations"} per second`}</h2>
+        <RateChart report={report} />
+        <h2>Latency</h2>
+        <LatencyChart report={report} />
+      </div>
+      <div>
+        {hasPeak && <h2>Peak throughput</h2>}
+        <PeakChart report={report} />
+        <FaultList report={report} />
+        <h2>Latency (p99) against throughput</h2>
+        <ThroughputChart report={report} height={Math.max(150, room)} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,193 @@
+/** The tables of load.html: thresholds, steps, shards, and totals. */
+
+import type { VNode } from "preact";
+import { countOf, NOTHING } from "../../../bench/report/bench-words.ts";
+import { counted } from "../../../report/reporters/counted.ts";
+import { Facts, Figures, sentence, ThresholdMark } from "../../../report/reporters/html/page-parts.tsx";
+import { clockText, durationText } from "../charts/chart-axis.ts";
+import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
+import { isLate } from "../load-steps.ts";
+import { percentText, rateText } from "../load-words.ts";
+import { RATE_KINDS } from "./load-limit.ts";
+import { RouteChart } from "./load-routes.tsx";
+import { hasViolation } from "./load-slices.ts";
+import { latencyText, STEP_NAMES, shareText } from "./load-texts.ts";
+import { RequestChart } from "./load-time-charts.tsx";
+
+type Props = { readonly report: LoadReport };
+
+export function LoadThresholds({ report: { thresholds, load } }: Props): VNode | null {
+  if (thresholds.length === 0) return null;
+  const rows = thresholds.map(({ text, result, reason }) => [
+    <ThresholdMark key="result" result={result} />,
+    <code key="text">{text}</code>,
+    reason,
+  ]);
+  return (
+    <section id="thresholds">
+      <h2>Thresholds</h2>
+      <p>{`Limits for rate, latency, and errors apply to ${scopeOf(load)}.`}</p>
+      <Figures label="Thresholds" head={["result", "threshold", "found"]} rows={rows} textColumns={3} />
+    </section>
+  );
+}
+
+function scopeOf({ mode }: LoadReport["load"]): string {
+  if (mode === "search") return "the highest rate that was held";
+  return mode === "connections" ? "the part with keys" : "the whole run";
+}
+
+const FIGURES_HEAD = ["offered/s", "achieved/s", "p50", "p99", "max", "shed", "errors"];
+
+function cellsOf(figures: LoadFigures): string[] {
+  return [
+    rateText(figures.offeredRate),
+    rateText(figures.achievedRate),
+    ...(["p50", "p99", "max"] as const).map((percentile) => latencyText(figures, percentile)),
+    shareText(figures, "shed"),
+    shareText(figures, "errors"),
+  ];
+}
+
+export function Operations({ report }: Props): VNode | null {
+  const { figures, load } = report;
+  const rows = Object.entries(load.shares ?? {}).flatMap(([name, share]) => {
+    const own = figures.byOperation?.[name];
+    if (own === undefined) return [];
+    return [[name, percentText(share), countOf(own.operations), ...cellsOf(own), countOf(own.failedSetups ?? 0)]];
+  });
+  if (rows.length === 0) return null;
+  const head = ["operation", "share", "started", ...FIGURES_HEAD, "failed setups"];
+  if (load.isOfJourneys)
+    return (
+      <section id="operations">
+        <h2>Routes</h2>
+        <p>{`These figures cover ${scopeOf(load)}. Elsewhere on this page, an operation is the whole journey of one user.`}</p>
+        <RouteChart report={report} />
+        <Figures
+          label="Routes"
+          head={["route", ...head.slice(1, -1)]}
+          rows={rows.map((row) => row.slice(0, -1))}
+          textColumns={1}
+        />
+      </section>
+    );
+  return (
+    <section id="operations">
+      <h2>Operations</h2>
+      <p>{`These figures cover ${scopeOf(load)}. They leave out the requests of a setup, and the polls of a job.`}</p>
+      <Figures label="Operations" head={head} rows={rows} textColumns={1} />
+    </section>
+  );
+}
+
+export function Steps({ report }: Props): VNode | null {
+  if (report.steps.length === 0) return null;
+  const rows = report.steps.map((step) => [
+    STEP_NAMES[step.kind],
+    <StepResult key="result" step={step} report={report} />,
+    clockText(step.atMs),
+    clockText(step.durationMs),
+    ...cellsOf(step),
+  ]);
+  return (
+    <section id="steps">
+      <h2>Steps</h2>
+      <p>Rates count operations. Latency counts from when a request was due. Errors include shed requests.</p>
+      <Figures
+        label="Steps"
+        head={["step", "result", "began", "lasted", ...FIGURES_HEAD]}
+        rows={rows}
+        textColumns={2}
+      />
+    </section>
+  );
+}
+
+function StepResult({ step, report }: Props & { step: LoadStep }): VNode {
+  const harm = hasViolation(step, report) && <strong class="harm"> · violations</strong>;
+  if (!RATE_KINDS.includes(step.kind))
+    return (
+      <span class="soft nowrap">
+        {NOTHING}
+        {harm}
+      </span>
+    );
+  const isBest = report.held !== null && step === report.steps[report.held];
+  const failure = step.keepsUp ? "too slow or too many errors" : "did not keep up";
+  const late = `generator ${durationText(step.lateMicros / 1000)} late`;
+  const text = step.isHeld ? `held${isLate(step, report) ? `, ${late}` : ""}` : isLate(step, report) ? late : failure;
+  const Tag = isBest ? "strong" : "span";
+  return (
+    <Tag class={`nowrap ${step.isHeld ? "held" : "warn"}`}>
+      {text}
+      {harm}
+    </Tag>
+  );
+}
+
+export function Shards({ report: { shards = [], total, result } }: Props): VNode | null {
+  if (shards.length === 0) return null;
+  const rows = [...shards, { index: null, result, total }].map((shard) => [
+    shard.index ?? <strong key="all">all</strong>,
+    <span key="result" class={{ pass: "held", fail: "harm", missed: "warn", inconclusive: "warn" }[shard.result]}>
+      {shard.result}
+    </span>,
+    countOf(shard.total.operations),
+    ...cellsOf(shard.total),
+  ]);
+  return (
+    <section id="shards">
+      <h2>Shards</h2>
+      <p>{`All other figures are those of ${counted(shards.length, "shard")} together, from merged histograms.`}</p>
+      <Figures label="Shards" head={["shard", "result", "operations", ...FIGURES_HEAD]} rows={rows} textColumns={2} />
+    </section>
+  );
+}
+
+export function Requests({ report }: Props): VNode {
+  const { total, timeline, judged, load } = report;
+  const { duplicates, retries, mismatches } = load.mix;
+  const mix = `${duplicates} % of the operations had simultaneous duplicates, ${retries} % a late retry, and ${mismatches} % a mismatch`;
+  const ofRequests = (count: "shed" | "errors"): string =>
+    total[count] === 0 ? "0" : `${countOf(total[count])} (${shareText(total, count)})`;
+  return (
+    <section id="requests">
+      <h2>Requests</h2>
+      <p>{`${sentence(mix)} Shed means 429, 503, or no response within ${durationText(load.timeoutMs)}.`}</p>
+      <div class="next charts">
+        {timeline.length > 0 && (
+          <div>
+            <h3>Requests per second, with duplicates and retries</h3>
+            <RequestChart report={report} />
+          </div>
+        )}
+        <div>
+          <h3>The whole run</h3>
+          <dl class="count plain totals">
+            <Facts
+              facts={{
+                Operations: `${countOf(total.operations)} started, ${countOf(total.completed)} completed`,
+                "Not started": total.notStarted > 0 && countOf(total.notStarted),
+                "Failed setups": total.failedSetups !== undefined && countOf(total.failedSetups),
+                Checked: checkedText(judged.operations, total.operations),
+                Requests: countOf(total.requests),
+                Shed: ofRequests("shed"),
+                "All errors": ofRequests("errors"),
+                "p50, p90": `${latencyText(total, "p50")}, ${latencyText(total, "p90")}`,
+                "p99, p99.9": `${latencyText(total, "p99")}, ${latencyText(total, "p99.9")}`,
+                Slowest: latencyText(total, "max"),
+              }}
+            />
+          </dl>
+        </div>
+      </div>
+    </section>
+  );
+}
+
+/** The operations that Idemproof sends outside the measurement are checked too. */
+function checkedText(checked: number, started: number): string {
+  if (checked <= started) return countOf(checked);
+  return `${countOf(checked)}, with ${countOf(checked - started)} sent before or after the measurement`;
+}

@@ -1,0 +1,56 @@
+/** Figures of a load as the page shows them. */
+
+import { NOTHING } from "../../../bench/report/bench-words.ts";
+import { clockText } from "../charts/chart-axis.ts";
+import type { Disruption, LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
+import { percentText, rateText, timeText } from "../load-words.ts";
+
+export const STEP_NAMES: Readonly<Record<LoadStep["kind"], string>> = {
+  rate: "rate",
+  search: "search",
+  confirm: "confirmation",
+  faults: "faults",
+  overload: "overload",
+  recovery: "recovery",
+  "warm-up": "warm-up",
+  "with-keys": "with keys",
+  "without-keys": "without keys",
+};
+
+type Percentile = keyof NonNullable<LoadFigures["latencyMicros"]>;
+
+export function latencyMs({ latencyMicros }: LoadFigures, percentile: Percentile): number | null {
+  return latencyMicros === null ? null : latencyMicros[percentile] / 1000;
+}
+
+export function latencyText(figures: LoadFigures, percentile: Percentile): string {
+  const ms = latencyMs(figures, percentile);
+  return ms === null ? NOTHING : timeText(ms * 1000);
+}
+
+export function shareText(figures: LoadFigures, count: "shed" | "errors"): string {
+  return figures.requests === 0 ? NOTHING : percentText(figures[count] / figures.requests);
+}
+
+export function perSecond(rate: number): string {
+  return `${rateText(rate)}/s`;
+}
+
+export function recoveryText({ recovery, recoveryMs }: Disruption): string {
+  if (recovery === "not-recovered") return "did not recover";
+  if (recovery === "unknown" || recoveryMs === null) return "unknown";
+  return recoveryMs < 50 ? "at once" : clockText(recoveryMs);
+}
+
+export function modeText({ load: { mode, connections } }: LoadReport): string {
+  switch (mode) {
+    case "rate":
+      return "fixed rate";
+    case "stages":
+      return "stages";
+    case "search":
+      return "search for the highest rate";
+    case "connections":
+      return `closed loop with ${connections} ${connections === 1 ? "connection" : "connections"}`;
+  }
+}

@@ -1,0 +1,116 @@
+/** The violations of a load: for each invariant its first example, the requests that prove it, and the commands. */
+import type { VNode } from "preact";
+import { NOTHING } from "../../../bench/report/bench-words.ts";
+import { shellWord } from "../../../core/shell-word.ts";
+import { counted } from "../../../report/reporters/counted.ts";
+import { Command, Facts, Figures, Notes, sentence } from "../../../report/reporters/html/page-parts.tsx";
+import { clockText, durationText, largest } from "../charts/chart-axis.ts";
+import type { LoadReport, LoadViolation } from "../load-report.ts";
+
+/** A retry storm can send many requests for one key. The history has all of them. */
+const ATTEMPTS_SHOWN_MAX = 12;
+const BAR_WIDTH = 360;
+
+const HARM_TITLES: Readonly<Record<NonNullable<LoadViolation["harm"]>, string>> = {
+  twice: "An operation took effect more than once",
+  lost: "A confirmed operation had no effect",
+  "wrong-answer": "A client got a wrong response",
+  stuck: "A retrying client got no final response in time",
+  "fails-for-good": "Every retry of a valid request failed",
+};
+
+export function LoadViolations({ report }: { report: LoadReport }): VNode | null {
+  const { violations, command, reasons } = report;
+  if (violations.length === 0) return null;
+  // Each violation has the reason at its own index.
+  const others = reasons.slice(violations.length);
+  return (
+    <section id="violations">
+      <h2>Violations</h2>
+      {violations.map((violation, index) => (
+        <Violation key={index} violation={violation} number={index + 1} />
+      ))}
+      <Command id="again" title="Run the same load again" command={command} />
+      {others.length > 0 && <h3 class="after">Other findings</h3>}
+      <Notes notes={others} />
+    </section>
+  );
+}
+
+function Violation({ violation, number }: { violation: LoadViolation; number: number }): VNode {
+  const { harm, rule, invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
+  const example = count === 1 ? "It came" : "This example came";
+  return (
+    <article class="violation">
+      <h3>
+        {harm === undefined ? `${rule === undefined ? "A promise" : `The rule ${rule}`} was broken` : HARM_TITLES[harm]}
+      </h3>
+      <p class="soft">
+        {`${counted(count, "violation")} of `}
+        <code>{invariant}</code>
+        {`: ${sentence(statement)} ${example} ${atMs < 0 ? "before the load" : `after ${clockText(atMs)}`}.`}
+      </p>
+      <dl class="count plain">
+        <Facts
+          facts={{
+            Expected: expected,
+            Found: <span class="harm">{actual}</span>,
+            Details: message,
+            Key: key !== null && <code>{key}</code>,
+            Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
+            History:
+              history === null ? (
+                rule === undefined && "already removed when the effect appeared"
+              ) : (
+                <code>{history}</code>
+              ),
+          }}
+        />
+      </dl>
+      <Attempts attempts={violation.attempts} label={`Requests of violation ${number}`} />
+      {history !== null && (
+        <Command
+          id={`check-${number}`}
+          title="Judge this history again, in the folder of this report"
+          command={`npx idemproof check ${shellWord(history)}`}
+        />
+      )}
+    </article>
+  );
+}
+
+/** Always a path relative to the report, whatever the text is. */
+function hrefOf(path: string): string {
+  return `./${path.split(/[/\\]/).map(encodeURIComponent).join("/")}`;
+}
+
+function Attempts({ attempts, label }: Pick<LoadViolation, "attempts"> & { label: string }): VNode {
+  const shown = attempts.toSorted((one, other) => one.sentAtMs - other.sentAtMs).slice(0, ATTEMPTS_SHOWN_MAX);
+  const began = shown[0]?.sentAtMs ?? 0;
+  const spanMs = largest(shown.map(({ sentAtMs, endedAtMs }) => (endedAtMs ?? sentAtMs) - began)) || 1;
+  const x = (atMs: number): number => 1 + Math.round(((atMs - began) / spanMs) * (BAR_WIDTH - 5));
+  const rows = shown.map(({ id, replica, sentAtMs, endedAtMs, outcome }) => [
+    <code key="id">{id}</code>,
+    outcome,
+    <svg key="bar" width={BAR_WIDTH} height={12} aria-hidden="true">
+      <rect
+        class={/^\d/.test(outcome) ? "work" : "work unanswered"}
+        x={x(sentAtMs)}
+        y={1}
+        width={Math.max(3, x(endedAtMs ?? began + spanMs) - x(sentAtMs))}
+        height={10}
+      />
+    </svg>,
+    replica,
+    sentAtMs === began ? "0" : `+${durationText(sentAtMs - began)}`,
+    endedAtMs === null ? NOTHING : durationText(endedAtMs - sentAtMs),
+  ]);
+  const more = attempts.length - shown.length;
+  const head = ["request", "outcome", "in flight", "replica", "sent", "took"];
+  return (
+    <>
+      <Figures label={label} head={head} rows={rows} textColumns={3} />
+      <Notes notes={more > 0 ? [`The history has ${counted(more, "more request")}.`] : []} />
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+/** The tables and sentences of a load that the terminal and Markdown share. */
+
+import type { Disruption, LoadFigures, LoadReport, LoadStep } from "./load-report.ts";
+import { isDuring } from "./load-steps.ts";
+import { countText, percentText, rateText, timeText } from "./load-words.ts";
+
+/** A longer table shows only the steps that decide. */
+const STEPS_MAX = 12;
+const FIGURES_HEAD = ["offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed"];
+
+export function stepTable(report: LoadReport): readonly (readonly string[])[] {
+  const { steps, held, load, total, violations, thresholds } = report;
+  const every = Math.ceil(steps.length / STEPS_MAX);
+  const broke = steps
+    .filter((step) => step.kind === "search" && !step.isHeld)
+    .toSorted((a, b) => a.offeredRate - b.offeredRate)[0];
+  const harmAtMs = violations[0]?.atMs ?? -Infinity;
+  const isShown = (step: LoadStep, index: number): boolean => {
+    if (step.kind === "search") return index === held || step === broke || isDuring(step, harmAtMs);
+    return step.kind === "rate"
+      ? index % every === 0 || index === held || index === steps.length - 1
+      : step.kind !== "warm-up" && step.kind !== "recovery";
+  };
+  const heldText = (step: LoadStep): string => {
+    if (load.mode === "connections" || step.kind === "faults") return "";
+    if (step.isHeld) return "held";
+    if (!step.keepsUp) return "did not keep up";
+    if (step.missed === undefined) return "not held";
+    // Only a threshold can be missed.
+    const isThreshold = thresholds.some(({ text }) => text === step.missed);
+    return isThreshold ? `missed ${step.missed}` : `not held (default limit: ${step.missed})`;
+  };
+  return [
+    ["", ...FIGURES_HEAD, ""],
+    ...steps.filter(isShown).map((step) => [nameOf(step), ...cellsOf(step), heldText(step)]),
+    ...(load.mode === "stages" && steps.length > 1 ? [["total", ...cellsOf(total), ""]] : []),
+  ];
+}
+
+/** For a mix, the figures that the thresholds apply to. Otherwise it has no rows. */
+export function operationTable({ figures, load }: LoadReport): readonly (readonly string[])[] {
+  const rows = Object.keys(load.shares ?? {}).flatMap((name) => {
+    const own = figures.byOperation?.[name];
+    return own === undefined ? [] : [[name, ...cellsOf(own), failedSetupsText(own)]];
+  });
+  return rows.length === 0 ? [] : [[load.isOfJourneys ? "route" : "operation", ...FIGURES_HEAD, ""], ...rows];
+}
+
+function failedSetupsText({ failedSetups = 0 }: LoadFigures): string {
+  return failedSetups === 0 ? "" : `${countText(failedSetups)} failed in their setup`;
+}
+
+function nameOf({ kind, atMs, durationMs }: LoadStep): string {
+  return kind === "rate"
+    ? `${Math.round(atMs / 1000)} to ${Math.round((atMs + durationMs) / 1000)} s`
+    : kind.replace("-", " ");
+}
+
+function cellsOf({
+  offeredRate,
+  achievedRate,
+  requestRate,
+  latencyMicros,
+  errors,
+  shed,
+  requests,
+}: LoadFigures): string[] {
+  return [
+    ...[offeredRate, achievedRate, requestRate].map(rateText),
+    ...(latencyMicros === null ? ["–", "–"] : [latencyMicros.p50, latencyMicros.p99].map(timeText)),
+    ...[errors, shed].map((count) => percentText(count / Math.max(1, requests))),
+  ];
+}
+
+export function disruptionText({ label, atMs, recovery, recoveryMs }: Disruption): string {
+  const after = {
+    recovered: `recovered after ${((recoveryMs ?? 0) / 1000).toFixed(1)} s`,
+    "not-recovered": "did not recover",
+    unknown: "recovery unknown, because the service was slow or failing before it, or the load ended first",
+  };
+  return `at ${Math.round(atMs / 1000)} s, ${label}: ${after[recovery]}`;
+}
+
+/** `waitedMs`: how long the command took. Default: the length of the traffic. */
+export function summaryText({ total, judged, violations, load }: LoadReport, waitedMs?: number): string {
+  const lost = Math.max(0, ...violations.map(({ harm, count }) => (harm === "lost" ? count : 0)));
+  const isBlind = !judged.hasGroundTruth && judged.duplicated === 0;
+  const parts = [
+    `${countText(judged.operations)} ${load.isOfJourneys ? "journeys" : "operations"} checked`,
+    isBlind ? "no effect watched" : `${countText(judged.duplicated)} duplicated`,
+    ...(lost > 0 ? [`${countText(lost)} lost`] : []),
+    `${countText(total.requests)} requests`,
+    waitedMs === undefined ? `${Math.round(total.durationMs / 1000)} s of traffic` : `${Math.round(waitedMs / 1000)} s`,
+  ];
+  return parts.join(", ");
+}
+
+/** The shard, such as `1/2`, of a report that would pass if it were the whole load. Otherwise null. */
+export function passingShard({ result, shard }: LoadReport): string | null {
+  return result === "pass" && shard !== undefined ? `${shard.index}/${shard.count}` : null;
+}

@@ -1,0 +1,53 @@
+/** A load for a pull request or the summary of a CI job. */
+
+import { cell } from "../../report/reporters/markdown/markdown-cell.ts";
+import { proofMarkdown } from "../../report/reporters/markdown/proof-markdown.ts";
+import { printable } from "../../report/reporters/printable.ts";
+import { proofBlocks } from "../../report/reporters/proof-table.ts";
+import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
+import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
+import type { LoadReport } from "./load-report.ts";
+import { doubtLines, watchedLines } from "./load-watched.ts";
+import { countText } from "./load-words.ts";
+
+export function loadMarkdown(given: LoadReport): string {
+  const report = printable(given);
+  const { baseline } = report;
+  const shard = passingShard(report);
+  const list = (lines: readonly string[]): string[] => lines.map((line) => `- ${cell(line)}`);
+  const blocks = [
+    [`## Load on ${cell(report.target)}: ${shard === null ? report.result : `shard ${shard} found no violation`}`],
+    [`**${cell(report.headline.join(" "))}**`],
+    list(watchedLines(report)),
+    proofMarkdown(proofBlocks(report.proof ?? [])).slice(0, -1),
+    list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
+    list(report.reasons.slice(report.violations.length)),
+    table(stepTable(report)),
+    table(operationTable(report).map((row) => row.map((text, column) => (column === 0 ? cell(text) : text)))),
+    ...(baseline
+      ? [
+          [cell(`${baselineTitle(baseline)}:`)],
+          table(changeTable(baseline).map((row) => row.map(cell))),
+          list(warningLines(baseline)),
+        ]
+      : []),
+    list([
+      ...report.disruptions.map(disruptionText),
+      ...report.thresholds.map(({ text, result, reason }) => `${text} is ${result}: ${reason}`),
+      ...doubtLines(report).map((line) => line.trim()),
+      ...report.notes,
+    ]),
+    [`${summaryText(report)}.`],
+  ];
+  return `${blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join("\n"))
+    .join("\n\n")}\n`;
+}
+
+function table([head, ...rows]: readonly (readonly string[])[]): string[] {
+  if (head === undefined) return [];
+  return [head, head.map((_, column) => (column === 0 ? "---" : "---:")), ...rows].map(
+    (row) => `| ${row.join(" | ")} |`,
+  );
+}

@@ -1,0 +1,230 @@
+/** The format of `load.json`. Reporters and `merge` see nothing else of a load. */
+
+import { z } from "zod";
+import { benchSchema, PACES } from "../../bench/report/bench-report.ts";
+import { shardStartSchema } from "../../model/run/shard.ts";
+import { VIOLATION_KINDS } from "../../model/run/violation-kind.ts";
+import { HARM_IDS } from "../../model/target/harm.ts";
+import { proofSchema } from "../../report/proof.ts";
+import { warningSchema, watchedSchema } from "../../report/remarks/watched.ts";
+import { baselineSchema } from "./load-baseline.ts";
+
+const percentiles = z.strictObject({
+  p50: z.number(),
+  p90: z.number(),
+  p99: z.number(),
+  "p99.9": z.number(),
+  max: z.number(),
+});
+
+const counts = z.strictObject({
+  /** From the start of the load. */
+  atMs: z.number(),
+  durationMs: z.number(),
+  /** Operations that were started. */
+  operations: z.int(),
+  /** Operations that were due, and that the generator could not start. */
+  notStarted: z.int(),
+  /** Operations that got their first success within this span. */
+  completed: z.int(),
+  /** With duplicates and retries. */
+  requests: z.int(),
+  /** Requests that got 429 or 503, or timed out. */
+  shed: z.int(),
+  /** Shed requests, other server errors, lost connections, and refusals of valid requests. */
+  errors: z.int(),
+  /** Operations that were due, per second. */
+  offeredRate: z.number(),
+  /** `completed` per second. */
+  achievedRate: z.number(),
+  requestRate: z.number(),
+  /** Of all requests, failed ones included, from when each was due. Null: there was none. */
+  latencyMicros: percentiles.nullable(),
+  /** HdrHistogram, V2, compressed, base64; microseconds. */
+  histogram: z.string(),
+  /** Operations that sent no request, because their setup failed. Left out: none. */
+  failedSetups: z.int().optional(),
+});
+
+/** What happened in a span of time. */
+const figures = counts.extend({
+  /** Of a mix: the same figures for each operation. Their `notStarted` is 0. */
+  byOperation: z.record(z.string(), counts).optional(),
+});
+
+export const STEP_KINDS = [
+  /** `--rate`, or a part of a stage. */
+  "rate",
+  /** A rate that the search tries. */
+  "search",
+  /** The best rate of the search again, for longer. */
+  "confirm",
+  "faults",
+  "overload",
+  "recovery",
+  "warm-up",
+  "with-keys",
+  "without-keys",
+] as const;
+
+/** A part of the load with one purpose. Its requests are those of the operations that started in it. */
+const step = figures.extend({
+  kind: z.enum(STEP_KINDS),
+  /** The number of operations that wait for their success did not grow. */
+  keepsUp: z.boolean(),
+  /** It kept up, and kept the limits for latency and errors. */
+  isHeld: z.boolean(),
+  /** The first limit that it missed, such as `p99 < 1s`. Left out if it missed none, and by older releases. */
+  missed: z.string().optional(),
+  /** How late the generator started operations, at p99. */
+  lateMicros: z.number(),
+});
+
+/** Its requests are those that ended in it. */
+const point = counts.extend({
+  /** Violations whose first request was sent in it. */
+  violations: z.int(),
+});
+
+/** A fault, or the overload after a search, and how long the service needed afterwards. */
+const disruption = z.strictObject({
+  /** The id of a fault, or `overload`. */
+  id: z.string(),
+  /** For people, such as "replica 1 is killed". */
+  label: z.string(),
+  atMs: z.number(),
+  untilMs: z.number(),
+  /** `unknown`: the service was unhealthy before, or the load ended too soon. */
+  recovery: z.enum(["recovered", "not-recovered", "unknown"]),
+  /** From `untilMs` until requests succeed in time again. Null unless it recovered. */
+  recoveryMs: z.number().nullable(),
+});
+
+/** All violations of one invariant, with the first as the example. */
+const violation = z.strictObject({
+  invariant: z.string(),
+  statement: z.string(),
+  /** Of the example. Left out by older releases. */
+  kind: z.enum(VIOLATION_KINDS).optional(),
+  harm: z.enum(HARM_IDS).optional(),
+  /** The rule of the target file that was broken. `count` is then the number of its rows. */
+  rule: z.string().optional(),
+  count: z.int(),
+  atMs: z.number(),
+  message: z.string(),
+  expected: z.string(),
+  actual: z.string(),
+  key: z.string().nullable(),
+  attempts: z.array(
+    z.strictObject({
+      id: z.string(),
+      replica: z.int(),
+      sentAtMs: z.number(),
+      endedAtMs: z.number().nullable(),
+      outcome: z.string(),
+    }),
+  ),
+  /** The history with the evidence, relative to this report. Null: only the whole load shows it, or its history was removed. */
+  history: z.string().nullable(),
+  /** The report.html of that history, relative to this report, or null. */
+  page: z.string().nullable(),
+});
+
+const judged = z.strictObject({
+  /** Operations whose requests were all checked. */
+  operations: z.int(),
+  /** Operations that took effect more than once. */
+  duplicated: z.int(),
+  /** `duplicated` is estimated from a surplus of changes that name no operation. That there are duplicates is certain. */
+  isEstimate: z.literal(true).optional(),
+  /** False: no effect was watched, so only the responses were checked. */
+  hasGroundTruth: z.boolean(),
+  /** Why some operations could not be judged. Each reason makes the load inconclusive. */
+  gaps: z.array(z.string()),
+});
+
+export const loadSchema = z.strictObject({
+  format: z.literal(1),
+  /** `missed`: no harm, but a threshold was missed or the service did not recover. */
+  result: z.enum(["pass", "fail", "inconclusive", "missed"]),
+  /** The result in two sentences: the rate, and the harm. */
+  headline: z.tuple([z.string(), z.string()]),
+  /** Why it is not a pass. */
+  reasons: z.array(z.string()),
+  /** Why the figures do not show what the service can do, or null. Left out by older releases. */
+  limitedBy: z.enum(["generator", "missing-shard"]).nullable().optional(),
+  /** What was not checked, and other facts that do not change the result. */
+  notes: z.array(z.string()),
+  target: z.string(),
+  /** Of a mix: all names, with commas. */
+  operation: z.string(),
+  contract: z.string(),
+  version: z.string(),
+  command: z.string(),
+  seed: z.number(),
+  startedAt: z.string(),
+  ending: z.enum(["done", "interrupted", "target-lost", "failed"]),
+  endingMessage: z.string().nullable(),
+  machine: benchSchema.shape.machine,
+  load: z.strictObject({
+    mode: z.enum(["rate", "stages", "search", "connections"]),
+    connections: z.int().nullable(),
+    pace: z.enum(PACES),
+    timeoutMs: z.number(),
+    /** In percent of all operations. */
+    mix: z.strictObject({ duplicates: z.number(), retries: z.number(), mismatches: z.number() }),
+    /** Of a mix: the share of each operation, from 0 to 1. */
+    shares: z.record(z.string(), z.number()).optional(),
+    /** An operation is a whole journey of one user. `shares` and `byOperation` are then by route. */
+    isOfJourneys: z.literal(true).optional(),
+    /** The limit for `lateMicros`. Beyond it the figures are inconclusive. */
+    lateMicrosMax: z.number(),
+  }),
+  /** The index in `steps` of the highest rate that the service held. Null: it held none. */
+  held: z.int().nullable(),
+  /** What the thresholds apply to: the held step of a search, the step with keys of a closed loop, or `total`. */
+  figures,
+  total: figures,
+  /** Of a closed loop whose target has a baseline: completed operations per second. */
+  peak: z.strictObject({ withKeys: z.number(), withoutKeys: z.number() }).nullable(),
+  steps: z.array(step),
+  /** At most 512 points of equal length, from the start of the load. The last one may be shorter. */
+  timeline: z.array(point),
+  disruptions: z.array(disruption),
+  /** Why the service did not serve a plain request after the load. Null: it did, or it was not asked. */
+  stillDown: z.string().nullable(),
+  /** Why the generator itself failed requests, such as too many open files. Null: it failed none. */
+  generatorFailure: z.string().nullable(),
+  judged,
+  /** Where it looked for effects. Left out by older releases. */
+  watched: watchedSchema.optional(),
+  /** Findings that do not change the result until the target file settles them. */
+  weakEvidence: z.array(warningSchema).optional(),
+  /** What watching cost the database: how many changed rows were read, and how long a session took for that. */
+  watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
+  /** What a planted defect would do to this load. Left out after a violation, and by older releases. */
+  proof: proofSchema.optional(),
+  /** The worst harm first. */
+  violations: z.array(violation),
+  thresholds: z.array(
+    z.strictObject({ text: z.string(), result: z.enum(["met", "missed", "unknown"]), reason: z.string() }),
+  ),
+  /** With `--baseline`. */
+  baseline: baselineSchema.optional(),
+  /** Of one shard. */
+  shard: shardStartSchema.optional(),
+  /** Of a merged report: its shards. */
+  shards: z
+    .array(
+      z.strictObject({ index: z.int(), result: z.enum(["pass", "fail", "inconclusive", "missed"]), total: figures }),
+    )
+    .optional(),
+});
+
+export type LoadReport = z.output<typeof loadSchema>;
+export type LoadFigures = z.output<typeof figures>;
+export type LoadStep = z.output<typeof step>;
+export type LoadPoint = z.output<typeof point>;
+export type Disruption = z.output<typeof disruption>;
+export type LoadViolation = z.output<typeof violation>;
+export type JudgedLoad = z.output<typeof judged>;

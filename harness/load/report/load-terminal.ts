@@ -1,0 +1,103 @@
+/** A load for the terminal: the result in two sentences, the figures, the evidence, and one last line. */
+
+import pc from "picocolors";
+import { MERGE_DECIDES } from "../../report/parts/shard-report.ts";
+import { printable } from "../../report/reporters/printable.ts";
+import { proofBlocks } from "../../report/reporters/proof-table.ts";
+import { proofLines } from "../../report/reporters/terminal/proof-terminal.ts";
+import { type Colors, mark, paint } from "../../report/reporters/terminal/terminal-style.ts";
+import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
+import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
+import type { LoadReport, LoadViolation } from "./load-report.ts";
+import { doubtLines, watchedLines } from "./load-watched.ts";
+import { countText, thresholdText } from "./load-words.ts";
+
+const STATES = {
+  pass: "pass",
+  met: "pass",
+  recovered: "pass",
+  fail: "fail",
+  missed: "fail",
+  "not-recovered": "fail",
+  inconclusive: "inconclusive",
+  unknown: "inconclusive",
+} as const;
+/** The page lists all. */
+const DISRUPTIONS_MAX = 12;
+
+/** `pathOf`: how to show a file of the report's folder. `waitedMs`: how long the command took. */
+export function loadTerminal(
+  given: LoadReport,
+  color: boolean,
+  pathOf: (file: string) => string,
+  waitedMs?: number,
+): string {
+  const report = printable(given);
+  const colors = pc.createColors(color);
+  const { result, violations, thresholds, disruptions, notes } = report;
+  const blocks = [
+    [colors.bold(report.headline.join(" ")), ...watchedLines(report)],
+    proofLines(proofBlocks(report.proof ?? []), colors),
+    aligned(stepTable(report)),
+    aligned(operationTable(report)),
+    baselineLines(report, colors),
+    [
+      ...disruptions
+        .slice(0, DISRUPTIONS_MAX)
+        .map((one) => `${mark(STATES[one.recovery], colors)} ${disruptionText(one)}`),
+      ...thresholds.map((one) => `${mark(STATES[one.result], colors)} ${thresholdText(one)}`),
+    ],
+    ...violations.map((one) => violationLines(one, colors, pathOf)),
+    // Violations and thresholds have their own lines.
+    report.reasons
+      .slice(violations.length)
+      .filter((reason) => !thresholds.some((one) => reason === thresholdText(one)))
+      .map((reason) => `${mark(result === "missed" ? "fail" : "inconclusive", colors)} ${reason}`),
+    doubtLines(report),
+    notes.map((note) => colors.dim(`note: ${note}`)),
+    [
+      ...(result === "pass" ? [] : [`again: ${report.command}`]),
+      ...(report.shard && result !== "pass"
+        ? [`shard ${report.shard.index}/${report.shard.count}: ${MERGE_DECIDES}`]
+        : []),
+      `report: ${pathOf("load.html")}`,
+      lastLine(report, colors, waitedMs),
+    ],
+  ];
+  return `${blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join("\n"))
+    .join("\n\n")}\n`;
+}
+
+function lastLine(report: LoadReport, colors: Colors, waitedMs: number | undefined): string {
+  const { result } = report;
+  const [shard, figures] = [passingShard(report), summaryText(report, waitedMs)];
+  if (shard !== null) return `${colors.bold("SHARD")} ${shard} found no violation: ${figures}; ${MERGE_DECIDES}`;
+  return `${colors.bold(paint(STATES[result], colors)(result.toUpperCase()))}  ${figures}`;
+}
+
+function baselineLines({ baseline }: LoadReport, colors: Colors): string[] {
+  if (baseline === undefined) return [];
+  // The last column of a table is for words.
+  const rows = changeTable(baseline).map((row) => [...row, ""]);
+  const warnings = warningLines(baseline).map((line) => colors.yellow(`warning: ${line}`));
+  return [`${baselineTitle(baseline)}:`, ...aligned(rows), ...warnings];
+}
+
+function violationLines(violation: LoadViolation, colors: Colors, pathOf: (file: string) => string): string[] {
+  const { invariant, statement, count, message, atMs, history, page } = violation;
+  const evidence = page ?? history;
+  return [
+    `${mark("fail", colors)} ${statement} (${invariant}): violated ${count === 1 ? "once" : `${countText(count)} times`}`,
+    `  at ${(atMs / 1000).toFixed(1)} s: ${message}`,
+    ...(evidence === null ? [] : [`  evidence: ${pathOf(evidence)}`]),
+  ];
+}
+
+function aligned(rows: readonly (readonly string[])[]): string[] {
+  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  const cellOf = (cell: string, column: number, { length }: readonly string[]): string =>
+    column === 0 || column === length - 1 ? cell.padEnd(widthOf(column)) : cell.padStart(widthOf(column));
+  return rows.length < 2 ? [] : rows.map((row) => row.map(cellOf).join("  ").trimEnd());
+}

@@ -1,0 +1,105 @@
+/** What a load watched: how the parts of a load add up, and how its reports say it. */
+
+import { counted } from "../../report/reporters/counted.ts";
+import { isQuestion, questionLines } from "../../report/reporters/questions.ts";
+import { remarkText, unjudgedRemarks } from "../../report/reporters/remarks.ts";
+import { namedPlaces, tablesAndFiles } from "../../report/reporters/watched-text.ts";
+import type { LoadReport } from "./load-report.ts";
+import { countText } from "./load-words.ts";
+
+export type Watched = NonNullable<LoadReport["watched"]>;
+export type Warning = NonNullable<LoadReport["weakEvidence"]>[number];
+
+export const NOTHING_WATCHED: Watched = { tables: [], dependencies: [], queries: [], omitted: [] };
+
+/** For two windows, or two shards. */
+export function joinedWatched(one: Watched, other: Watched): Watched {
+  const union = (list: "tables" | "dependencies" | "queries" | "omitted"): string[] => [
+    ...new Set([...one[list], ...other[list]]),
+  ];
+  const footprints = distinct(
+    [...(one.footprints ?? []), ...(other.footprints ?? [])],
+    ({ operation, name, role }) => `${operation} ${name} ${role}`,
+  );
+  const rules = one.rules ?? other.rules;
+  return {
+    ...(rules && { rules }),
+    tables: union("tables").sort(),
+    dependencies: union("dependencies"),
+    queries: union("queries"),
+    omitted: union("omitted"),
+    ...(footprints.length > 0 && { footprints }),
+  };
+}
+
+/** The first of each kind. A question about a loss does not hide one about a duplicate at the same place. */
+export function joinedWarnings(all: readonly Warning[]): Warning[] {
+  return distinct(
+    all.flatMap((one) => one.joins ?? one),
+    ({ name, harms, message }) => (name === undefined ? message.replaceAll(/\d+|(?<=\w)s\b/g, "") : `${name} ${harms}`),
+  );
+}
+
+/** For a headline. Such as `2 tables`, `stripe`, `the effects query`. */
+export function placesOf({ tables: all, dependencies, queries }: Watched): readonly string[] {
+  const [tables, files] = tablesAndFiles(all);
+  const named = counted(tables.length, "table");
+  return [
+    ...(tables.length > 0 ? [named] : []),
+    ...(files.length > 0 ? ["files"] : []),
+    ...dependencies,
+    ...queries.map((name) => `the ${name} query`),
+  ];
+}
+
+/** The lines below the headline. A report of an earlier release has none. */
+export function watchedLines({ watched, watching }: LoadReport): readonly string[] {
+  if (watched === undefined) return [];
+  const places = namedPlaces(watched);
+  const [tables, files] = tablesAndFiles(watched.tables);
+  const took =
+    tables.length === 0 && files.length > 0 ? "changes of files took" : "changed rows took a database session";
+  const seconds = ((watching?.readMs ?? 0) / 1000).toFixed(1);
+  return [
+    places.length > 0 ? `watched ${places.join("; ")}` : "watched no effects: this load judged responses only",
+    ...(watching?.changes
+      ? [
+          `watching may lower the capacity: reading ${countText(watching.changes)} ${took} up to ${seconds} s. --no-watch measures without it`,
+        ]
+      : []),
+  ];
+}
+
+/** What was left out, the warnings, and each question with the lines that settle it. */
+export function doubtLines(report: LoadReport): readonly string[] {
+  const { watched, weakEvidence = [] } = report;
+  const warnings = weakEvidence.filter((one) => !isQuestion(one));
+  return [
+    ...[
+      ...(watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text }) as const),
+      ...unjudgedRemarks({ ...(watched && { watched }) }).slice(0, 1),
+      ...warnings.map(({ message, choices }) => ({
+        kind: "warning" as const,
+        text: message,
+        fixes: choices.map(({ when, line }) => `${line} (${when})`),
+      })),
+    ].map(remarkText),
+    ...weakEvidence.filter(isQuestion).flatMap(questionLines),
+    ...defaultLimitLines(report),
+  ];
+}
+
+/** Says why a load passes although a step missed a limit. A search misses one on purpose. */
+function defaultLimitLines({ steps, thresholds, result }: LoadReport): readonly string[] {
+  const isDefault = (limit: string | undefined): boolean =>
+    limit !== undefined && thresholds.every(({ text }) => text !== limit);
+  const limit = steps.find(({ kind, keepsUp, missed }) => kind === "rate" && keepsUp && isDefault(missed))?.missed;
+  if (limit === undefined || result !== "pass") return [];
+  return [`${limit} is a default limit, which does not fail a load. To enforce it: --threshold '${limit}'`];
+}
+
+function distinct<One>(all: readonly One[], keyOf: (one: One) => string): One[] {
+  const first = new Map<string, One>();
+  for (const one of all) if (!first.has(keyOf(one))) first.set(keyOf(one), one);
+  return [...first.values()];
+}

@@ -1,0 +1,70 @@
+/** Keeps what passes through the recorder as the requests of a traffic file. */
+import { headersOf as pairsIn, pairsOf } from "../journeys/record/exact-request.ts";
+import { type Around, Recorder } from "../journeys/record/recorder.ts";
+import { contentIn, contentOf } from "../journeys/record/request-content.ts";
+import { headersOf, type Recorded, recorded } from "./recorded.ts";
+import { uploadsIn } from "./uploads.ts";
+
+/** A larger body passes through, and is not kept. */
+const BODY_BYTES_MAX = 1024 * 1024;
+
+export class RecordingProxy implements AsyncDisposable {
+  readonly #recorder: Recorder;
+  /** In the order in which they began. Null: it has not ended. */
+  readonly #all: readonly (Recorded | null)[];
+
+  private constructor(recorder: Recorder, all: readonly (Recorded | null)[]) {
+    this.#recorder = recorder;
+    this.#all = all;
+  }
+
+  /** `port`: 0 for any. */
+  static async open(service: URL, port: number): Promise<RecordingProxy> {
+    const all: (Recorded | null)[] = [];
+    return new RecordingProxy(await Recorder.open(service, port, keepingIn(all), "linking"), all);
+  }
+
+  get url(): string {
+    return this.#recorder.url.origin;
+  }
+
+  get silentMs(): number {
+    return performance.now() - this.#recorder.activeAt;
+  }
+
+  get refusal(): string | undefined {
+    return this.#recorder.limits.refusal;
+  }
+
+  get requests(): readonly Recorded[] {
+    return this.#all.filter((one) => one !== null);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#recorder[Symbol.asyncDispose]();
+  }
+}
+
+function keepingIn(all: (Recorded | null)[]): Around {
+  return async (request, send) => {
+    const [index, atMs, sent] = [all.push(null) - 1, Date.now(), contentOf(request).bytes];
+    const problem = sent.length > BODY_BYTES_MAX ? `its body has more than ${BODY_BYTES_MAX} bytes` : undefined;
+    await send((status, rawHeaders, body) => {
+      const headers = headersOf(pairsOf(rawHeaders));
+      all[index] = recorded({
+        method: request.method,
+        url: request.path,
+        headers: pairsIn(request),
+        body: textOf(sent),
+        uploads: problem ? undefined : uploadsIn(sent, request.headers["content-type"]),
+        reply: { status, headers, body: textOf(contentIn(body, headers["content-encoding"]).bytes) },
+        problem,
+        atMs,
+      });
+    });
+  };
+}
+
+function textOf(body: Buffer): string {
+  return body.length > BODY_BYTES_MAX ? "" : String(body);
+}

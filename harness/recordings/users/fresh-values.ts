@@ -1,0 +1,45 @@
+/** Makes values of a recorded form that never repeat. Random ones would: eight hex digits do after 65,000 users. */
+import { randomInt, randomUUID } from "node:crypto";
+import { epochMsOf } from "../../journeys/play/stored-times.ts";
+import { UUID } from "../linking/unique-values.ts";
+
+/** So many characters at the end of a word hold the count. */
+const COUNT_CHARACTERS = 8;
+const LETTERS = "abcdefghijklmnopqrstuvwxyz";
+const DIGITS = "0123456789";
+
+/** One count for all values, so that two of one form never meet. Its start keeps them from those of the recordings. */
+let count = randomInt(10_000_000, 20_000_000);
+
+/** For a word that differed between the recordings. A shorter word than the count becomes longer. */
+export function freshWord(word: string): () => string {
+  if (UUID.test(word)) return randomUUID;
+  const kept = word.slice(0, -COUNT_CHARACTERS);
+  return () => kept + String(++count);
+}
+
+/** For a text that the test sends each time. An e-mail address stays one, and a name gets only letters. */
+export function freshText(text: string): () => string {
+  if (UUID.test(text) || /^\+?\d+$/.test(text)) return freshWord(text);
+  const letters = /[a-z]/.test(text) ? LETTERS : LETTERS.toUpperCase();
+  const alphabet = /\d(@|$)/.test(text) ? DIGITS : letters;
+  const suffix = (): string =>
+    [...(++count).toString(alphabet.length)].map((one) => alphabet[Number.parseInt(one, alphabet.length)]).join("");
+  return () => text.replace(/@|\.[a-z]{2,4}$|$/, (end) => suffix() + end);
+}
+
+let lastMs = 0;
+
+/** A time that is as far from the present as this one was. In milliseconds it never repeats, since it may be an id. */
+export function freshTime(time: string, recordedAtMs: number): () => string {
+  const aheadMs = epochMsOf(time) - Math.floor(recordedAtMs / 1000) * 1000;
+  return () => {
+    if (time.includes(":")) {
+      const moved = new Date(Date.now() + aheadMs + epochMsOf(time.slice(0, 19)) - epochMsOf(time)).toISOString();
+      return moved.slice(0, 19).replace("T", time.charAt(10)) + time.slice(19);
+    }
+    if (!/^\d{13}/.test(time)) return Math.floor((Date.now() + aheadMs) / 1000) + time.slice(10);
+    lastMs = Math.max(lastMs + 1, Date.now());
+    return lastMs + (Math.abs(aheadMs) > 60_000 ? aheadMs : 0) + time.slice(13);
+  };
+}

@@ -1,0 +1,186 @@
+/**
+ * Writes a script from two recordings of one test. A value that differs between them comes from the response in which
+ * it differs in the same way, or else the test has made it up. For an equal value, only a play shows what it needs.
+ */
+import { grouped } from "../../core/grouped.ts";
+import { epochMsOf, TIME } from "../../journeys/play/stored-times.ts";
+import { wholeBodyOf } from "../../journeys/record/exact-request.ts";
+import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { AMOUNT } from "../linking/keyed.ts";
+import { isId, linkByValue } from "../linking/links.ts";
+import { type Offer, offersIn } from "../linking/offers.ts";
+import type { Slot } from "../linking/slots.ts";
+import { Names, type Step } from "../linking/step.ts";
+import { pageOffers } from "../player/page-offers.ts";
+import { freshText, freshTime, freshWord } from "./fresh-values.ts";
+import { type Chosen, type Part, replyOf, type ScriptStep, type Taken, takenText } from "./script.ts";
+import { signerOf } from "./signer.ts";
+import { slotsIn, templatesOf } from "./templates.ts";
+
+interface Exchange {
+  readonly request: HttpRequest;
+  readonly response: Responded;
+}
+
+export interface Twice extends Exchange {
+  /** The same request in the other recording. */
+  readonly other: Exchange;
+  readonly key: string | undefined;
+  readonly atMs: number;
+  /** Did the stores have this text before the request? */
+  wasStored(text: string): boolean;
+}
+
+interface Offered {
+  readonly taken: Taken;
+  readonly value: string;
+  readonly other: string;
+}
+
+const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
+const WORD = /([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[a-z\d]+)/i;
+const SHORT = /^-?[\d.]{1,6}$/;
+/** The first play tries a new value for such a name. */
+const OF_A_USER = /mail|user|login|customer|account|tenant|member|owner|phone|nonce/i;
+const NOW_MS = 600_000;
+
+/** `secrets`: the texts with which the test may have signed. */
+export function scriptOf(all: readonly Twice[], secrets: readonly string[]): readonly ScriptStep[] {
+  const writer = new ScriptWriter(all);
+  for (const one of all) writer.add(one, secrets);
+  return writer.script;
+}
+
+class ScriptWriter {
+  readonly script: ScriptStep[] = [];
+  readonly #steps: Step[] = [];
+  readonly #offered: Offered[] = [];
+  /** By the values of both recordings. */
+  readonly #chosen = new Map<string, Chosen>();
+  readonly #sent = new Set<string>();
+  readonly #slots: readonly (readonly Slot[])[];
+
+  constructor(all: readonly Twice[]) {
+    this.#slots = all.map(({ request }) => slotsIn(request));
+  }
+
+  add(one: Twice, secrets: readonly string[]): void {
+    const placeOf = ({ kind, name }: Slot): string => (kind === "path" ? kind : `${kind} ${name}`);
+    const others = grouped(slotsIn(one.other.request), placeOf);
+    const constants: Chosen[] = [];
+    const templates = templatesOf(one.request, (slot) => {
+      const other = others.get(placeOf(slot))?.shift()?.value ?? slot.value;
+      const parts = this.#partsOf(slot, other, one, constants);
+      if (!SHORT.test(slot.value)) this.#sent.add(slot.value);
+      return parts.every((part) => typeof part === "string") ? undefined : parts;
+    });
+    const signer = signerOf(one.request.headers, wholeBodyOf(one.request), secrets);
+    this.#noteOffers(one);
+    this.script.push({ ...templates, signer, constants, takes: [] });
+  }
+
+  #partsOf(slot: Slot, other: string, one: Twice, constants: Chosen[]): readonly Part[] {
+    const { kind, name, value } = slot;
+    const isNumber = SHORT.test(value) && kind !== "path" && !isId(name) && !OF_A_USER.test(name);
+    const linked = this.#linked(slot, other);
+    if (linked) return [linked];
+    if (isNumber || (SHORT.test(value) && kind !== "path" && AMOUNT.test(name))) return [value];
+    const isKey = value.replaceAll('"', "") === one.key;
+    const isTime = WHOLE_TIME.test(value) && (value !== other || Math.abs(epochMsOf(value) - one.atMs) < NOW_MS);
+    if (isTime && !isKey && !isId(name)) return [this.#choose(value, other, freshTime(value, one.atMs))];
+    if (value !== other) return this.#differing(value, other, one);
+    if (isKey) return value.split(/(")/).map((text) => (/^"?$/.test(text) ? text : this.#key(text)));
+    const known = this.#chosen.get(`${value}\n${other}`);
+    if (known) return [known];
+    const isText = value === "" || /[{<\n]/.test(value) || /pass|secret|cookie/i.test(name);
+    const isOfRoute = kind === "path" && !name.endsWith("s") && !/\d/.test(value);
+    if (isText || isOfRoute || (!SHORT.test(value) && one.wasStored(JSON.stringify(value)))) return [value];
+    const constant = this.#choose(value, other, freshText(value));
+    constant.isFresh = kind !== "path" && !SHORT.test(value) && (OF_A_USER.test(name) || value.includes("@"));
+    constants.push(constant);
+    return [constant];
+  }
+
+  /** Among several responses with the value, and for a value that both recordings share, the names decide. */
+  #linked(slot: Slot, other: string): Taken | undefined {
+    const same = this.#offered.filter((one) => one.value === slot.value && one.other === other);
+    if (same.length === 0) return undefined;
+    const has = ({ source }: Pick<Offer, "source">) => same.find(({ taken }) => taken.source === source);
+    const steps = this.#steps.map((step) => ({ ...step, given: new Map(), recordedOffers: step.offers.filter(has) }));
+    const link = SHORT.test(slot.value) || slot.value === other ? linkByValue(slot, steps) : undefined;
+    const found = (link && has(link)) ?? (slot.value === other ? undefined : same[0]);
+    return found && this.#take(found);
+  }
+
+  /** Such as `session=…; csrf=…`, `pay-${order.id}`, or `ann-${random}@example.com`. */
+  #differing(value: string, other: string, one: Twice): readonly Part[] {
+    if (value === other) return [value];
+    const [inner] = this.#offered
+      .filter((it) => it.value !== it.other && around(value, it.value) && around(other, it.other))
+      .sort((first, second) => second.value.length - first.value.length);
+    const [ours, theirs] = inner ? [around(value, inner.value), around(other, inner.other)] : [];
+    if (inner && ours && theirs)
+      return [
+        ...this.#differing(ours[0], theirs[0], one),
+        this.#take(inner),
+        ...this.#differing(ours[1], theirs[1], one),
+      ];
+    // A token that the test has signed by itself cannot be changed.
+    if (/^eyJ.*\..*\./.test(value)) return [value];
+    const [words, others] = [value.split(WORD), other.split(WORD)];
+    return words.map((word, at) => {
+      const twin = words.length === others.length ? (others[at] ?? "") : "";
+      if (at % 2 === 0 || word === twin || (twin === "" && others.includes(word))) return word;
+      // The test has read it from a store, or has put it there.
+      const isStored = !this.#chosen.has(`${word}\n${twin}`) && word.length >= 8 && one.wasStored(word);
+      return isStored ? word : this.#choose(word, twin, freshWord(word));
+    });
+  }
+
+  #key(text: string): Chosen {
+    return Object.assign(this.#choose(text, text, freshText(text)), { isFresh: true });
+  }
+
+  #choose(recorded: string, other: string, next: () => string): Chosen {
+    const chosen = this.#chosen.get(`${recorded}\n${other}`) ?? { recorded, isFresh: true, next };
+    this.#chosen.set(`${recorded}\n${other}`, chosen);
+    return chosen;
+  }
+
+  #take({ taken }: Offered): Taken {
+    const takes = this.script[taken.step]?.takes;
+    if (!takes?.includes(taken)) takes?.push(taken);
+    return taken;
+  }
+
+  /** A response that only repeats what a request has sent is not the source of that value. */
+  #noteOffers({ request, response, other }: Twice): void {
+    const step = this.#steps.length;
+    const [reply, otherReply] = [replyOf(response), replyOf(other.response)];
+    const later = this.#slots.slice(step + 1).flat();
+    const whole = offersIn(reply);
+    const wanted = later.filter(({ value }) => !whole.some((one) => one.value === value));
+    // JSON is searched as a page too, because a field may hold a link with the value.
+    const offers = [...whole, ...pageOffers({ ...reply, body: `>${reply.body}` }, wanted)].filter(
+      ({ value }) => !this.#sent.has(value),
+    );
+    for (const { source, value: raw } of offers)
+      for (const isDecoded of /[%&]/.test(raw) ? [false, true] : [false]) {
+        const taken = { step, source, isDecoded };
+        const value = isDecoded ? takenText(reply, taken) : raw;
+        const twin = value && later.some((slot) => slot.value.includes(value)) && takenText(otherReply, taken);
+        if (value && twin) this.#offered.push({ taken, value, other: twin });
+      }
+    const recorded = { host: "", request, cookies: new Map(), isMultipart: false };
+    const linking = { links: [], recordedOffers: [], given: new Map(), names: new Names() };
+    this.#steps.push({ recorded, request, reply, offers, ...linking });
+  }
+}
+
+/** The texts before and after a value that stands in no longer word. */
+function around(text: string, value: string): readonly [string, string] | undefined {
+  const at = text.includes(value)
+    ? text.search(new RegExp(`(?<![a-zA-Z\\d])${value.replace(/\W/g, "\\$&")}(?![a-zA-Z\\d])`))
+    : -1;
+  return at < 0 ? undefined : [text.slice(0, at), text.slice(at + value.length)];
+}

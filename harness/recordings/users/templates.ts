@@ -1,0 +1,62 @@
+/** Cuts a recorded request at its slots. All other bytes stay as they were sent. */
+import { isUtf8 } from "node:buffer";
+import { parseJson } from "../../core/json.ts";
+import { headersOf, wholeBodyOf } from "../../journeys/record/exact-request.ts";
+import { contentOf } from "../../journeys/record/request-content.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
+import { type Slot, withSlots } from "../linking/slots.ts";
+import type { Part, ScriptStep, Template } from "./script.ts";
+
+/** A mark is a number, so that it fits in any place, and a number in JSON stays one. */
+const FIRST_MARK = 8_642_097_531_000_000;
+const MARK = /(8642097531\d{6})/;
+/** They say nothing about a user. Checks against CSRF compare the first three with each other. */
+const FIXED_HEADER = /^(host|origin|referer|accept.*|content-.*|user-agent|sec-.*)$/;
+const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
+
+type Templates = Pick<ScriptStep, "method" | "path" | "headers" | "body" | "isBinary" | "compress">;
+
+export function slotsIn(request: HttpRequest): readonly Slot[] {
+  const slots: Slot[] = [];
+  templatesOf(request, (slot) => void slots.push(slot));
+  return slots;
+}
+
+/** Undefined from `partsOf`: the value stays. */
+export function templatesOf(request: HttpRequest, partsOf: (slot: Slot) => readonly Part[] | undefined): Templates {
+  const marked: (readonly Part[])[] = [];
+  const mark = (slot: Slot): string | undefined => {
+    const parts = slot.kind === "header" && FIXED_HEADER.test(slot.name) ? undefined : partsOf(slot);
+    return parts && String(FIRST_MARK + marked.push(parts) - 1);
+  };
+  const cut = (text: string, escaped: (text: string) => string): Template =>
+    text
+      .split(MARK)
+      .map((one, at) => (at % 2 === 0 ? one : { parts: marked[Number(one) - FIRST_MARK] ?? [one], escape: escaped }));
+  const { method } = request;
+  const { bytes, compress } = contentOf(request);
+  const isBinary = !isUtf8(bytes);
+  const [text, type = ""] = [wholeBodyOf(request, isBinary ? "latin1" : "utf8"), request.headers["content-type"]];
+  const isJson = parseJson(text) !== undefined;
+  const isForm = !isJson && type.includes("urlencoded");
+  const [, host] = headersOf(request).find(([name]) => /^host$/i.test(name)) ?? [];
+  const empty = { method, path: "", headers: {}, body: "" };
+  const head = withSlots(
+    { ...empty, path: request.path, headers: { ...(host && { host }), ...request.headers } },
+    mark,
+  );
+  const asField = ({ name, value }: Omit<Slot, "kind">) => mark({ kind: "field", name, value });
+  const body = isForm
+    ? withSlots({ ...empty, path: `?${text.replaceAll("+", "%20")}` }, asField).path.slice(1)
+    : type.includes("multipart")
+      ? text.replaceAll(PART_VALUE, (value, name: string) => asField({ name, value }) ?? value)
+      : withSlots({ ...empty, body: text }, mark).body;
+  return {
+    method,
+    path: cut(head.path, (one) => encodeURIComponent(one).replaceAll("%3A", ":")),
+    headers: Object.entries(head.headers).map(([name, value]) => [name, cut(value, String)]),
+    body: cut(body, isForm ? encodeURIComponent : isJson ? (one) => JSON.stringify(one).slice(1, -1) : String),
+    isBinary,
+    compress,
+  };
+}
