@@ -1,11 +1,12 @@
 /** The figures of one class: latencies with their intervals, compared with the baseline, and exact costs. */
 import { encodeIntoCompressedBase64 } from "hdr-histogram-js";
 import { randomOf } from "../core/random.ts";
+import { QUANTILES, type Quantile } from "../load/report/measurement.ts";
 import type { ExactCosts } from "./exact-costs.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import { type ClassMeasurement, type Measurements, strayedOf } from "./measurements.ts";
 import type { BenchClass } from "./report/bench-class.ts";
-import { type ClassReport, QUANTILES, type Quantile, SAMPLES_MIN, SHARES } from "./report/bench-report.ts";
+import { type ClassReport, SAMPLES_MIN, SHARES } from "./report/bench-report.ts";
 import { compare, type Sample } from "./statistics.ts";
 
 /** The percentile curve has a point for each of these shares that has at least ten slower requests. */

@@ -5,6 +5,7 @@
  * partitions, is up to each target.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Quantile } from "../load/report/measurement.ts";
 import type { Sender } from "../load/sender/sender.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { addExpiringRecords, fillError, newPrefix } from "./expired-records.ts";
@@ -13,7 +14,7 @@ import type { LoadTarget } from "./load-target.ts";
 import { type ClassMeasurement, newMeasurement, strayedOf } from "./measurements.ts";
 import { recordQueryOf } from "./record-query.ts";
 import { RecordTables } from "./record-tables.ts";
-import { type Quantile, SAMPLES_MIN, SHARES } from "./report/bench-report.ts";
+import { SAMPLES_MIN, SHARES } from "./report/bench-report.ts";
 import type { CleanupReport, Tail } from "./report/cleanup-report.ts";
 import { type Load, scheduleOf } from "./schedule.ts";
 import { quantile } from "./statistics.ts";

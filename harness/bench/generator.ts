@@ -3,6 +3,7 @@
  * planned start of a request to the end of its response.
  */
 
+import { newHistogram } from "../load/figures/histogram.ts";
 import type { Sender } from "../load/sender/sender.ts";
 import { loopClock, openLoop } from "../load/shapes/open-loop.ts";
 import { isShed } from "../model/run/shed-load.ts";
@@ -10,7 +11,7 @@ import type { Micros, Outcome } from "../model/target/operation.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import type { Start } from "./key-holders.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
-import { type ClassMeasurement, measure, newHistogram } from "./measurements.ts";
+import { type ClassMeasurement, measure } from "./measurements.ts";
 
 export interface GeneratorOptions {
   readonly sender: Sender;

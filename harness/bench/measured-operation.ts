@@ -4,7 +4,7 @@
  */
 
 import { Failure } from "../core/fail.ts";
-import { suggestion } from "../core/nearest-name.ts";
+import { baselineOf, unknownOperation, whyNoMismatchOf } from "../load/traffic/operation-variants.ts";
 import { changeableFields } from "../model/target/payload.ts";
 import { withRequest } from "../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
@@ -77,27 +77,6 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
     whyNotMeasured,
     changedField: changeableFields(operation)[0] ?? null,
   };
-}
-
-/** The operation without its key layer, under a name of its own. Empty: the target file has no such request. */
-export function baselineOf({ operations, start }: Target["file"], name: string): Record<string, TargetOperation> {
-  const operation = operations[name];
-  if (operation === undefined || (operation.baseline ?? start?.baseline) === undefined) return {};
-  return { [`${name} (baseline)`]: withRequest(operation, operation.baseline) };
-}
-
-export function unknownOperation(name: string, names: readonly string[]): Failure {
-  const expected = `an operation of the target file: ${names.join(", ")}${suggestion(name, names)}`;
-  return new Failure("usage", `--operation: found ${name}, expected ${expected}`);
-}
-
-/** Null: the operation can be sent with another payload under its key. */
-export function whyNoMismatchOf(contract: Target["contract"], operation: TargetOperation): string | null {
-  if (contract.fingerprint === "none") return "by the contract, only the key counts and not the payload";
-  if (contract.mismatch === "undocumented")
-    return "the contract does not document the response to a mismatch (contract.mismatch)";
-  if (changeableFields(operation).length > 0) return null;
-  return "the target file names no field that a mismatch could change (operations.<name>.outcome)";
 }
 
 function reasonsAgainst(

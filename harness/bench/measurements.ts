@@ -1,11 +1,10 @@
 /** What a bench has measured so far: for each class of a target, the latencies by block, and what was not measured. */
-import { build, type Histogram } from "hdr-histogram-js";
+
+import type { Histogram } from "hdr-histogram-js";
+import { newHistogram, recordLatency } from "../load/figures/histogram.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import type { Sample } from "./statistics.ts";
-
-/** The largest value of `--timeout`. */
-const LATENCY_MICROS_MAX = 600_000_000;
 
 /** The counts have the same names as in the report. */
 export interface ClassMeasurement extends Sample {
@@ -48,24 +47,6 @@ export function newMeasurement(): ClassMeasurement {
 
 export function strayedOf({ strayed }: ClassMeasurement): number {
   return [...strayed.values()].reduce((sum, count) => sum + count, 0);
-}
-
-/** Significant digits of a latency. Two take a seventh of the memory of three. */
-export type Digits = 2 | 3;
-
-/** A histogram of microseconds. */
-export function newHistogram(digits: Digits = 3): Histogram {
-  return build({
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: LATENCY_MICROS_MAX,
-    numberOfSignificantValueDigits: digits,
-    bitBucketSize: 32,
-    useWebAssembly: false,
-  });
-}
-
-export function recordLatency(histogram: Histogram, latency: Micros): void {
-  histogram.recordValue(Math.min(Math.max(1, Math.round(latency)), LATENCY_MICROS_MAX));
 }
 
 export function measure(measurement: ClassMeasurement, block: number, plannedAt: Micros, latency: Micros): void {

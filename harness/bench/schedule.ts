@@ -5,9 +5,9 @@
  */
 import { Failure } from "../core/fail.ts";
 import { type Random, randomOf } from "../core/random.ts";
+import type { Pace } from "../load/report/measurement.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { BenchClass } from "./report/bench-class.ts";
-import type { Pace } from "./report/bench-report.ts";
 
 /** One class of one target. `target` is its index. */
 export interface TargetClass {

@@ -3,16 +3,14 @@
  * of the figure is within the limit, and missed if the whole interval is beyond it. Otherwise the result is unknown.
  */
 
+import { QUANTILES, type Quantile } from "../load/report/measurement.ts";
 import { microsIn, mistake, oneOf } from "../load/threshold-text.ts";
+import { COSTS, type Cost } from "../model/run/cost.ts";
 import { BENCH_CLASSES, type BenchClass } from "./report/bench-class.ts";
 import {
   type BenchTarget,
   type ClassReport,
-  COSTS,
-  type Cost,
   type Estimated,
-  QUANTILES,
-  type Quantile,
   SAMPLES_MIN,
   type ThresholdResult,
 } from "./report/bench-report.ts";

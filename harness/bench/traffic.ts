@@ -5,6 +5,7 @@
 
 import { type Random, randomOf } from "../core/random.ts";
 import { type LoadAttempt, RequestTemplate } from "../load/traffic/request-template.ts";
+import { SPREAD_DIGITS, spreadDigits } from "../load/traffic/spread-digits.ts";
 import { type AttemptPlan, BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { matchesAny } from "../model/target/contract.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
@@ -21,12 +22,6 @@ import { UsedOperations } from "./used-operations.ts";
  * Share of the retention in which a key is used again. Later, it could be forgotten while the request is on its way.
  */
 const REMEMBERED_SHARE = 0.5;
-
-/** Multiplying by this odd number spreads counters evenly over 32 bits, like random ones, and never repeats one. */
-export const SPREAD = 0x9e3779b1;
-export const SPREAD_DIGITS = 8;
-/** By byte. `toString(16)` is slow for large numbers. */
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 export interface LoadPlan extends AttemptPlan {
   /** Default: the names that the operation has in a scenario. Making those takes longer than writing a request. */
@@ -206,10 +201,4 @@ export class Traffic {
     this.#turn += 1;
     return replicas[this.#turn % replicas.length] ?? 0;
   }
-}
-
-/** The part of a key and of a marker that tells the operations of a load apart. */
-export function spreadDigits(counter: number): string {
-  const spread = Math.imul(counter, SPREAD);
-  return `${HEX[spread >>> 24]}${HEX[(spread >>> 16) & 255]}${HEX[(spread >>> 8) & 255]}${HEX[spread & 255]}`;
 }

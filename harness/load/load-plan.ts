@@ -1,10 +1,10 @@
 /** What a load sends, and the limits that it checks. */
 
-import type { Pace } from "../bench/report/bench-report.ts";
 import type { Shard } from "../model/run/shard.ts";
 import type { ChangeLimit } from "./baseline/change-limit.ts";
 import type { FaultId } from "./fault-list.ts";
 import type { LoadReport } from "./report/load-report.ts";
+import type { Pace } from "./report/measurement.ts";
 import type { LoadThreshold } from "./thresholds.ts";
 
 /** The rate moves evenly from that of the stage before to this one. The first stage is flat. */

@@ -1,10 +1,10 @@
 /** `--threshold 'p99 < 250ms'`: a limit that the service must keep under load. */
 
-import { QUANTILES } from "../bench/report/bench-report.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
 import type { Disruption, LoadFigures, LoadReport } from "./report/load-report.ts";
 import { percentText, rateText, timeText } from "./report/load-words.ts";
+import { QUANTILES } from "./report/measurement.ts";
 import { microsIn, mistake, oneOf } from "./threshold-text.ts";
 
 const LATENCIES = [...QUANTILES, "max"] as const;

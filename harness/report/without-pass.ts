@@ -1,9 +1,7 @@
-/** An interrupted command never passes, even if the signal came after its last request. */
-import type { BenchReport } from "../bench/report/bench-report.ts";
 import type { Report } from "./report.ts";
 import { resultOf } from "./reporters/failures/known-text.ts";
 
-const INTERRUPTED = "the command was interrupted before its end";
+export const INTERRUPTED = "the command was interrupted before its end";
 
 export function withoutPass(report: Report): Report {
   if (resultOf(report) !== "pass") return report;
@@ -15,9 +13,4 @@ export function withoutPass(report: Report): Report {
     ...(whole && { whole: { ...whole, result: "inconclusive" } }),
     ...(known && { known: { ...known, result: "inconclusive" } }),
   };
-}
-
-export function benchWithoutPass(report: BenchReport): BenchReport {
-  if (report.result !== "pass") return report;
-  return { ...report, result: "inconclusive", reasons: [...report.reasons, INTERRUPTED] };
 }

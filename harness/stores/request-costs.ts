@@ -1,6 +1,6 @@
 /** What one request costs in all stores that can count, measured with as many requests as needed. */
 
-import type { Cost } from "../bench/report/bench-report.ts";
+import type { Cost } from "../model/run/cost.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";
 
 export type Costs = Partial<Record<Cost, number>>;

@@ -1,8 +1,8 @@
 /** Checks the options of `load()`. Whether they fit together is decided as for the command line. */
 import { z } from "zod";
-import { PACES } from "../../bench/report/bench-report.ts";
 import { FAULT_IDS } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX, LOAD_MS_MAX, RATE_MAX } from "../../load/load-plan.ts";
+import { PACES } from "../../load/report/measurement.ts";
 import type { LoadChoices } from "../load/load-choices.ts";
 import type { LoadOptions } from "../public-types.ts";
 import { isText } from "./checked-arguments.ts";

@@ -1,11 +1,11 @@
 /** The options of `load`, as the command line and the API give them, and the plan that they stand for. */
 
 import { randomInt } from "node:crypto";
-import type { Pace } from "../../bench/report/bench-report.ts";
 import { Failure } from "../../core/fail.ts";
 import { changeLimitOf, isChangeLimit } from "../../load/baseline/change-limit.ts";
 import type { FaultId } from "../../load/fault-list.ts";
 import { LOAD_MS_MAX, type LoadPlan, type LoadStage, type Mix, type Shape, STAGES_MAX } from "../../load/load-plan.ts";
+import type { Pace } from "../../load/report/measurement.ts";
 import { loadThresholdOf } from "../../load/thresholds.ts";
 import { type EnvironmentChoices, environmentArguments } from "../run/backends.ts";
 import { SEED_MAX } from "../run/run-size.ts";

@@ -5,8 +5,8 @@ import { SEED_MAX } from "../../api/run/run-size.ts";
 import { typedMs, upToMs } from "../../cli/options/duration.ts";
 import { addDatabaseOption } from "../../cli/options/environment-options.ts";
 import { folderPath, upTo } from "../../cli/options/options.ts";
+import { PACES, type Pace } from "../../load/report/measurement.ts";
 import { collect, several } from "../../terminal/repeatable-options.ts";
-import { PACES, type Pace } from "../report/bench-report.ts";
 import type { Volume } from "../report/storage-report.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 

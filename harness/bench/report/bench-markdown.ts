@@ -1,5 +1,6 @@
 /** bench.md: the results, the machine and the command that they come from, and links to the plots. */
 
+import { countOf, machineText, NOTHING } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
 import {
@@ -10,16 +11,13 @@ import {
   costsIn,
   costText,
   countedIn,
-  countOf,
   differenceText,
   generatorText,
   heldRulesOf,
   loadText,
-  machineText,
   measuredIn,
   millis,
   NO_PROOF,
-  NOTHING,
   ratioText,
   SHOWN_QUANTILES,
   unseenIn,

@@ -1,18 +1,15 @@
 /** The format of a finished bench report, which is published as JSON. Reporters use only this data. */
+
 import { z } from "zod";
+import { machineSchema, PACES, QUANTILES, type Quantile } from "../../load/report/measurement.ts";
+import { COSTS } from "../../model/run/cost.ts";
 import { BENCH_CLASSES } from "./bench-class.ts";
 import { cleanupSchema } from "./cleanup-report.ts";
 import { storageSchema, volumeSchema } from "./storage-report.ts";
 
-/** How the time between two requests is chosen. */
-export const PACES = ["exponential", "constant"] as const;
-export type Pace = (typeof PACES)[number];
-
 /** A value with its 95 % interval. */
 const estimate = z.strictObject({ value: z.number(), low: z.number(), high: z.number() });
 
-export const QUANTILES = ["p50", "p90", "p99", "p99.9"] as const;
-export type Quantile = (typeof QUANTILES)[number];
 export const SHARES: Readonly<Record<Quantile, number>> = { p50: 0.5, p90: 0.9, p99: 0.99, "p99.9": 0.999 };
 /** The 95 % interval of a quantile needs this many samples. With fewer, too often all are on one side of it. */
 export const SAMPLES_MIN: Readonly<Record<Quantile, number>> = { p50: 6, p90: 40, p99: 400, "p99.9": 10_000 };
@@ -25,18 +22,6 @@ const figure = z.strictObject({
   difference: estimate.nullable(),
   ratio: estimate.nullable(),
 });
-
-export const COSTS = [
-  "statements",
-  "round-trips",
-  "commits",
-  "wal-bytes",
-  "row-bytes",
-  "index-bytes",
-  "dead-rows",
-  "redis-commands",
-] as const;
-export type Cost = (typeof COSTS)[number];
 
 const costs = z.partialRecord(z.enum(COSTS), z.number());
 
@@ -161,13 +146,7 @@ export const benchSchema = z.strictObject({
     pace: z.enum(PACES),
     blocks: z.int(),
   }),
-  machine: z.strictObject({
-    processors: z.int(),
-    model: z.string(),
-    memoryBytes: z.number(),
-    system: z.string(),
-    node: z.string(),
-  }),
+  machine: machineSchema,
   generator: z.strictObject({
     started: z.int(),
     notStarted: z.int(),

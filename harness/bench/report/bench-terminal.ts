@@ -1,6 +1,7 @@
 /** The bench for the terminal: the classes of each target, then all targets side by side, and the result last. */
 
 import pc from "picocolors";
+import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { printable } from "../../report/reporters/printable.ts";
 import { timeText, type Waited } from "../../report/reporters/terminal/last-line.ts";
@@ -13,7 +14,6 @@ import {
   costsIn,
   costText,
   countedIn,
-  countOf,
   differenceText,
   generatorText,
   heldRulesOf,
@@ -21,7 +21,6 @@ import {
   measuredIn,
   millis,
   NO_PROOF,
-  NOTHING,
   ratioText,
   SHOWN_QUANTILES,
   unseenIn,

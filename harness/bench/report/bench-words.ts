@@ -1,16 +1,10 @@
 /** Results of a bench in words, the same in the terminal, in Markdown, and in HTML. */
 
+import { countOf, NOTHING } from "../../load/report/load-words.ts";
+import type { Quantile } from "../../load/report/measurement.ts";
+import { COSTS, type Cost } from "../../model/run/cost.ts";
 import { counted } from "../../report/reporters/counted.ts";
-import {
-  type BenchReport,
-  type BenchTarget,
-  type ClassReport,
-  COSTS,
-  type Cost,
-  type Estimated,
-  type Quantile,
-  statusesText,
-} from "./bench-report.ts";
+import { type BenchReport, type BenchTarget, type ClassReport, type Estimated, statusesText } from "./bench-report.ts";
 import { isDistortedByShed, percentText, SHED_STATUSES, shedIn, shedShareOf } from "./bench-shed.ts";
 
 export const SHOWN_QUANTILES: readonly Quantile[] = ["p50", "p90", "p99", "p99.9"];
@@ -24,7 +18,6 @@ export const COST_NAMES: Readonly<Record<Cost, string>> = {
   "dead-rows": "dead rows left",
   "redis-commands": "Redis commands",
 };
-export const NOTHING = "–";
 
 export function millis(micros: number): string {
   const value = micros / 1000;
@@ -33,10 +26,6 @@ export function millis(micros: number): string {
 
 export function signed(micros: number): string {
   return `${micros < 0 ? "−" : "+"}${millis(Math.abs(micros))}`;
-}
-
-export function countOf(number: number): string {
-  return number.toLocaleString("en-US");
 }
 
 export function absoluteText(report: ClassReport, quantile: Quantile): string {
@@ -95,11 +84,6 @@ export function loadText({ load, seed }: BenchReport): string {
 
 export function generatorText({ generator: { started, lateMicros, mostInFlight } }: BenchReport): string {
   return `${countOf(started)} requests, started late by ${millis(lateMicros.p50)} ms (p50), ${millis(lateMicros.p99)} ms (p99), ${millis(lateMicros.max)} ms (max); at most ${countOf(mostInFlight)} in flight`;
-}
-
-export function machineText({ machine }: Pick<BenchReport, "machine">): string {
-  const { processors, model, memoryBytes, system, node } = machine;
-  return `${processors} × ${model}, ${Math.round(memoryBytes / 2 ** 30)} GiB, ${system}, Node ${node}`;
 }
 
 export function againText(holdsZero: boolean): string {

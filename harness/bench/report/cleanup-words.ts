@@ -1,8 +1,9 @@
 /** How the removal of expired records affects requests, the same in the terminal and in Markdown. */
 
+import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import type { BenchTarget } from "./bench-report.ts";
-import { countOf, millis, NOTHING } from "./bench-words.ts";
+import { millis } from "./bench-words.ts";
 
 type Cleanup = NonNullable<BenchTarget["cleanup"]>;
 type Tail = Cleanup["before"];

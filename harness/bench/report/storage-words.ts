@@ -1,6 +1,7 @@
 /** How much space key records take on disk, the same in the terminal and in Markdown. */
+
+import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
-import { countOf, NOTHING } from "./bench-words.ts";
 
 type Storage = NonNullable<BenchTarget["storage"]>;
 

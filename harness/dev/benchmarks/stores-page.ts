@@ -2,8 +2,9 @@
 
 import type { BenchClass } from "../../bench/report/bench-class.ts";
 import type { BenchReport, BenchTarget } from "../../bench/report/bench-report.ts";
-import { costText, differenceText, loadText, machineText, NOTHING } from "../../bench/report/bench-words.ts";
+import { costText, differenceText, loadText } from "../../bench/report/bench-words.ts";
 import { bytesText, volumeText } from "../../bench/report/storage-words.ts";
+import { machineText, NOTHING } from "../../load/report/load-words.ts";
 import type { Report } from "../../report/report.ts";
 import { table } from "../docs/markdown.ts";
 import { APPROACHES, type Approach, OBSERVED, type Observed } from "./store-approaches.ts";

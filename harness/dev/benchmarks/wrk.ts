@@ -2,8 +2,8 @@
 import { execFile, execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { promisify } from "node:util";
-import { SPREAD } from "../../bench/traffic.ts";
 import { Failure } from "../../core/fail.ts";
+import { SPREAD } from "../../load/traffic/spread-digits.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 
 export interface WrkOptions {

@@ -4,7 +4,6 @@ import { DEFAULTS, type LoadChoices } from "../../api/load/load-choices.ts";
 import { loadTarget } from "../../api/load/load-target.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
 import { partsAt } from "../../api/target/target-parts.ts";
-import { PACES } from "../../bench/report/bench-report.ts";
 import { durationMs } from "../../cli/options/duration.ts";
 import { addEnvironmentOptions } from "../../cli/options/environment-options.ts";
 import { folderPath, upTo } from "../../cli/options/options.ts";
@@ -17,6 +16,7 @@ import { collect, several } from "../../terminal/repeatable-options.ts";
 import { FAULT_IDS, type FaultId } from "../fault-list.ts";
 import { CONNECTIONS_MAX } from "../load-plan.ts";
 import { loadMarkdown } from "../report/load-markdown.ts";
+import { PACES } from "../report/measurement.ts";
 import { faultsOf, millisecondsOf, mixOf, rateOf, stagesOf, startOf } from "./load-arguments.ts";
 import { printLoad } from "./print-load.ts";
 

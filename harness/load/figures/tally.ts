@@ -1,9 +1,9 @@
 /** The counts and latencies of a span of time. Tallies add up exactly, also those of several shards. */
 
 import { decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
-import { type Digits, newHistogram, recordLatency } from "../../bench/measurements.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadFigures } from "../report/load-report.ts";
+import { type Digits, newHistogram, recordLatency } from "./histogram.ts";
 
 const COUNTS = ["operations", "notStarted", "completed", "requests", "shed", "errors"] as const;
 

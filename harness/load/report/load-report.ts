@@ -1,13 +1,13 @@
 /** The format of `load.json`. Reporters and `merge` see nothing else of a load. */
 
 import { z } from "zod";
-import { benchSchema, PACES } from "../../bench/report/bench-report.ts";
 import { shardStartSchema } from "../../model/run/shard.ts";
 import { VIOLATION_KINDS } from "../../model/run/violation-kind.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { proofSchema } from "../../report/proof.ts";
 import { warningSchema, watchedSchema } from "../../report/remarks/watched.ts";
 import { baselineSchema } from "./load-baseline.ts";
+import { machineSchema, PACES } from "./measurement.ts";
 
 const percentiles = z.strictObject({
   p50: z.number(),
@@ -165,7 +165,7 @@ export const loadSchema = z.strictObject({
   startedAt: z.string(),
   ending: z.enum(["done", "interrupted", "target-lost", "failed"]),
   endingMessage: z.string().nullable(),
-  machine: benchSchema.shape.machine,
+  machine: machineSchema,
   load: z.strictObject({
     mode: z.enum(["rate", "stages", "search", "connections"]),
     connections: z.int().nullable(),

@@ -1,4 +1,5 @@
 /** The figures of a load in words, the same in every format. */
+import type { Machine } from "./measurement.ts";
 
 export function countText(count: number): string {
   return Math.round(count).toLocaleString("en-US");
@@ -25,4 +26,15 @@ export const LOAD_INTERRUPTED = "the load was interrupted";
 
 export function thresholdText({ text, reason }: { readonly text: string; readonly reason: string }): string {
   return `${text}: ${reason}`;
+}
+
+export const NOTHING = "–";
+
+export function countOf(number: number): string {
+  return number.toLocaleString("en-US");
+}
+
+export function machineText({ machine }: { readonly machine: Machine }): string {
+  const { processors, model, memoryBytes, system, node } = machine;
+  return `${processors} × ${model}, ${Math.round(memoryBytes / 2 ** 30)} GiB, ${system}, Node ${node}`;
 }

@@ -2,9 +2,10 @@
  * The names of the operations of a load. A marker starts with the run and the window, so that a query can select the
  * effects of one window, and the harness needs no list of the operations that it sent.
  */
-import { SPREAD_DIGITS, spreadDigits } from "../../bench/traffic.ts";
+
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
+import { SPREAD_DIGITS, spreadDigits } from "./spread-digits.ts";
 
 const WINDOW_DIGITS = 8;
 

@@ -1,10 +1,11 @@
 /** The operations that a load sends, each with its share. */
-import { baselineOf, unknownOperation, whyNoMismatchOf } from "../../bench/measured-operation.ts";
+
 import { Failure } from "../../core/fail.ts";
 import { changeableFields } from "../../model/target/payload.ts";
 import { contractOf, type Target, type TargetOperation } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import { type LoadGroup, type LoadGroups, loadGroupsOf } from "./load-groups.ts";
+import { baselineOf, unknownOperation, whyNoMismatchOf } from "./operation-variants.ts";
 
 export interface MixedOperation {
   readonly name: string;

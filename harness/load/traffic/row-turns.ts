@@ -1,11 +1,12 @@
 /** Gives each operation of a load its row of the data file. Each shard has rows of its own. */
-import { baselineOf } from "../../bench/measured-operation.ts";
+
 import type { Shard } from "../../model/run/shard.ts";
 import type { RowAmounts } from "../../model/target/operation.ts";
 import { columnNamesIn, type Rows, type Slot, secretsOfRow, withRow } from "../../model/target/rows.ts";
 import { keepToken } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { OperationMix } from "./operation-mix.ts";
+import { baselineOf } from "./operation-variants.ts";
 
 export interface TakenRow {
   /** With the values of the row. */

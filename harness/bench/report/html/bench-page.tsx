@@ -1,24 +1,16 @@
 /** bench.html: what a key costs, on the first screen, and all figures below it. */
 import type { VNode } from "preact";
 import { CHART_STYLE } from "../../../load/report/charts/chart-style.ts";
+import { countOf, machineText, NOTHING } from "../../../load/report/load-words.ts";
+import type { Cost } from "../../../model/run/cost.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { documentOf } from "../../../report/reporters/html/document.tsx";
 import { dateText, Facts, Figures, Reasons, ResultTop } from "../../../report/reporters/html/page-parts.tsx";
 import { readable } from "../../../report/reporters/html/readable.ts";
 import type { BenchClass } from "../bench-class.ts";
-import type { BenchReport, BenchTarget, Cost } from "../bench-report.ts";
+import type { BenchReport, BenchTarget } from "../bench-report.ts";
 import { percentText, shedIn, shedShareOf } from "../bench-shed.ts";
-import {
-  absoluteText,
-  costText,
-  countOf,
-  differenceText,
-  generatorText,
-  loadText,
-  machineText,
-  NOTHING,
-  unseenIn,
-} from "../bench-words.ts";
+import { absoluteText, costText, differenceText, generatorText, loadText, unseenIn } from "../bench-words.ts";
 import { bytesText } from "../storage-words.ts";
 import { OverheadChart, PercentileChart } from "./bench-charts.tsx";
 import { benchHeadline, classIn, medianOf, microsText } from "./bench-headline.ts";

@@ -1,6 +1,7 @@
 /** The figures of one target in a bench, below the first screen. */
 import type { VNode } from "preact";
 import { widthOf } from "../../../load/report/charts/text-width.ts";
+import { countOf, NOTHING } from "../../../load/report/load-words.ts";
 import { Figures, Notes, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import type { BenchReport, BenchTarget } from "../bench-report.ts";
 import { percentText, shedShareOf } from "../bench-shed.ts";
@@ -12,11 +13,9 @@ import {
   costsIn,
   costText,
   countedIn,
-  countOf,
   differenceText,
   measuredIn,
   millis,
-  NOTHING,
   SHOWN_QUANTILES,
 } from "../bench-words.ts";
 import { CLEANUP_HEAD, cleanupRows, cleanupText } from "../cleanup-words.ts";

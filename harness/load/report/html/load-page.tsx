@@ -1,7 +1,6 @@
 /** load.html. Its first screen says at which rate the service breaks, and whether it does harm then. */
 
 import type { VNode } from "preact";
-import { machineText } from "../../../bench/report/bench-words.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { documentOf } from "../../../report/reporters/html/document.tsx";
 import { dateText, Facts, Notes, Reasons, ResultTop, sentence } from "../../../report/reporters/html/page-parts.tsx";
@@ -13,7 +12,7 @@ import { CHART_STYLE } from "../charts/chart-style.ts";
 import { passingShard } from "../load-lines.ts";
 import type { LoadReport } from "../load-report.ts";
 import { doubtLines, watchedLines } from "../load-watched.ts";
-import { LOAD_INTERRUPTED } from "../load-words.ts";
+import { LOAD_INTERRUPTED, machineText } from "../load-words.ts";
 import { LoadBaseline } from "./load-baseline.tsx";
 import { headroomOf } from "./load-marks.tsx";
 import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";

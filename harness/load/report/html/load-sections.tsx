@@ -1,13 +1,12 @@
 /** The tables of load.html: thresholds, steps, shards, and totals. */
 
 import type { VNode } from "preact";
-import { countOf, NOTHING } from "../../../bench/report/bench-words.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { Facts, Figures, sentence, ThresholdMark } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText } from "../charts/chart-axis.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
 import { isLate } from "../load-steps.ts";
-import { percentText, rateText } from "../load-words.ts";
+import { countOf, NOTHING, percentText, rateText } from "../load-words.ts";
 import { RATE_KINDS } from "./load-limit.ts";
 import { RouteChart } from "./load-routes.tsx";
 import { hasViolation } from "./load-slices.ts";

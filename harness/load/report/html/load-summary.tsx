@@ -1,12 +1,11 @@
 /** The text of the first screen: at which rate the service breaks, and whether it does harm. */
 import type { VNode } from "preact";
-import { countOf } from "../../../bench/report/bench-words.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { Facts } from "../../../report/reporters/html/page-parts.tsx";
 import { isQuestion } from "../../../report/reporters/questions.ts";
 import { clockText, largest } from "../charts/chart-axis.ts";
 import type { LoadReport, LoadStep } from "../load-report.ts";
-import { percentText, rateText } from "../load-words.ts";
+import { countOf, percentText, rateText } from "../load-words.ts";
 import { limitOf } from "./load-limit.ts";
 import { latencyText, perSecond, recoveryText, shareText } from "./load-texts.ts";
 

@@ -1,9 +1,8 @@
 /** Figures of a load as the page shows them. */
 
-import { NOTHING } from "../../../bench/report/bench-words.ts";
 import { clockText } from "../charts/chart-axis.ts";
 import type { Disruption, LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
-import { percentText, rateText, timeText } from "../load-words.ts";
+import { NOTHING, percentText, rateText, timeText } from "../load-words.ts";
 
 export const STEP_NAMES: Readonly<Record<LoadStep["kind"], string>> = {
   rate: "rate",

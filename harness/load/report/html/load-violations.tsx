@@ -1,11 +1,11 @@
 /** The violations of a load: for each invariant its first example, the requests that prove it, and the commands. */
 import type { VNode } from "preact";
-import { NOTHING } from "../../../bench/report/bench-words.ts";
 import { shellWord } from "../../../core/shell-word.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { Command, Facts, Figures, Notes, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText, largest } from "../charts/chart-axis.ts";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
+import { NOTHING } from "../load-words.ts";
 
 /** A retry storm can send many requests for one key. The history has all of them. */
 const ATTEMPTS_SHOWN_MAX = 12;

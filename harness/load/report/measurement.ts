@@ -1,0 +1,20 @@
+/** What the reports of a load and of a bench both say about a measurement. */
+import { z } from "zod";
+
+/** How the time between two requests is chosen. */
+export const PACES = ["exponential", "constant"] as const;
+
+export type Pace = (typeof PACES)[number];
+
+export const QUANTILES = ["p50", "p90", "p99", "p99.9"] as const;
+
+export type Quantile = (typeof QUANTILES)[number];
+
+export const machineSchema = z.strictObject({
+  processors: z.int(),
+  model: z.string(),
+  memoryBytes: z.number(),
+  system: z.string(),
+  node: z.string(),
+});
+export type Machine = z.infer<typeof machineSchema>;
