@@ -7,7 +7,8 @@ import type { History, Recorded } from "../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { excerpt, withoutIds } from "../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
-import { refusalOf, validOperations } from "./evidence/responses/final-refusal.ts";
+import { hasDeclinedCall } from "./evidence/calls/declines.ts";
+import { plainOperations, refusalOf } from "./evidence/responses/final-refusal.ts";
 import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses/responses.ts";
 import { falseRefusals } from "./ledger/false-refusals.ts";
 
@@ -20,7 +21,9 @@ const RANDOM_KEY = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,32})$/;
 export function refusalsOfNewOperations(history: History): readonly string[] {
   // Each play of a journey begins at a checkpoint, so it uses up nothing.
   if (history.run.groupKinds?.includes("journey")) return [];
-  return validOperations(history).flatMap(({ attempts: [first, second] }) => {
+  // A provider that refuses calls by itself may have used up its balance too.
+  const undeclined = plainOperations(history).filter(({ reference }) => !hasDeclinedCall(history, reference));
+  return undeclined.flatMap(({ attempts: [first, second] }) => {
     if (first === undefined || !hasResponse(first) || refusalOf(history, first) === null) return [];
     const isAlone = second === undefined || second.invokedAt > first.completedAt;
     return isAlone && !meetsFault(history, first) && !mayBeAboutKey(history, first) ? [signatureOf(first)] : [];

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { strict } from "../../contracts/strict.ts";
+import { callAt, withOutbound } from "../../dev/testing/call-history.ts";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { reconciled } from "../../dev/testing/reconciled.ts";
-import { historyOf } from "../../history/history-builder.ts";
+import type { OutboundCall } from "../../model/run/outbound.ts";
 import { type ContractOverrides, contractOverridesSchema, extendContract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { judge } from "../judge.ts";
@@ -76,6 +77,40 @@ describe("after a failure", () => {
 
 test("a request that is refused from its first attempt, without an effect, is no harm", () => {
   expect(harmIn(under().attempt({}, 0, 10, noFunds).attempt({}, 20, 30, noFunds).books([]))).toBe("pass");
+});
+
+describe("a payout that ends with 402, because its provider has refused the call", () => {
+  const rejected = answer(402, { status: "rejected" });
+  const refusedAt = (ms: number, reference = "op") =>
+    callAt(ms, { result: "refused", key: reference, tie: { reference, endpoint: "create", by: "name" } });
+  const afterFailure = () => under().attempt({}, 0, 10, answer(500)).attempt({}, 20, 30, rejected);
+  const fails = (sketch: HistorySketch, ...calls: OutboundCall[]) =>
+    refusalIsTrue.check(withOutbound(sketch.books([]), { calls })).result === "fail";
+
+  test("is true, also if the first response was lost", () => {
+    expect(fails(under().attempt({}, 0, 10, lost).attempt({}, 20, 30, rejected), refusedAt(5))).toBe(false);
+  });
+
+  test("is true after a failure, if the provider refuses an undisturbed payout too", () => {
+    const sketch = afterFailure().attempt({ operation: "other", key: "other" }, 40, 50, rejected);
+    expect(fails(sketch, refusedAt(25), refusedAt(45, "other"))).toBe(false);
+  });
+
+  test("is true if the refused call names no operation, and this one was in flight", () => {
+    const { tie: _, ...untied } = refusedAt(15);
+    const sketch = under().attempt({}, 0, 10, lost).attempt({}, 20, 30, rejected).books([]);
+    const resultOf = (at: number) =>
+      refusalIsTrue.check(withOutbound(sketch, { calls: [{ ...untied, at }], uncertain: ["op"] })).result;
+    expect([resultOf(15_000), resultOf(35_000)]).toEqual(["skip", "fail"]);
+  });
+
+  test("fails if only the retry of a failed request makes an invalid call", () => {
+    expect(fails(afterFailure(), refusedAt(25))).toBe(true);
+  });
+
+  test("fails if the provider has refused a repeat of a call that took effect", () => {
+    expect(fails(afterFailure(), callAt(3), refusedAt(5))).toBe(true);
+  });
 });
 
 describe("a duplicate of a success", () => {

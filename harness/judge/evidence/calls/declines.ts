@@ -2,20 +2,25 @@ import type { History } from "../../../model/run/history.ts";
 import { siteOf } from "../../../model/run/outbound.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { callsOf } from "./calls-of.ts";
+import { refusedByProvider } from "./provider-refusals.ts";
 
 /** Is a decline final by the contract? Otherwise a retry may call the processor again. */
 export function keepsDeclines({ stored: { declined } }: Contract): boolean {
   return declined !== "undocumented" && !declined.includes("released");
 }
 
-/** Did the processor or a dependency ever decline the operation? That can explain a refusal. */
+/** Did the processor or a dependency ever decline the operation, with a 402 or another 4xx? That can explain a refusal. */
 export function wasDeclined(history: History, reference: string): boolean {
+  return hasDeclinedCall(history, reference) || refusedByProvider(history).has(reference);
+}
+
+export function hasDeclinedCall(history: History, reference: string): boolean {
   return callsOf(history, reference).some(({ result }) => result === "declined");
 }
 
 /** A call was declined, and each call that was declined or failed took effect later. So no decline excuses a missing part. */
 export function hasOvercomeDecline(history: History, reference: string): boolean {
-  if (!wasDeclined(history, reference)) return false;
+  if (!hasDeclinedCall(history, reference)) return false;
   const calls = callsOf(history, reference);
   return calls.every(
     (call, index) =>
