@@ -37,6 +37,8 @@ export interface StepResult {
 export interface HeldSession {
   /** The name of its database in the target file, such as `postgres.eu`. */
   readonly database: string;
+  /** The database that it has logged in to. One server may have several. */
+  readonly login?: string | undefined;
   /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
   readonly pid: number | null;
   readonly held: Step | null;

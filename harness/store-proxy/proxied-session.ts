@@ -24,6 +24,7 @@ const SPLIT_COMMIT = { statement: COMMIT, identity: "commit", isSplitCommit: tru
 
 export class ProxiedSession implements HeldSession {
   readonly database: string;
+  login: string | undefined;
   readonly #wire: Wire;
   readonly #dialect: Dialect;
   readonly #events: SessionEvents;
@@ -47,7 +48,10 @@ export class ProxiedSession implements HeldSession {
     this.#events = events;
     this.#wire = new Wire(client, upstream, {
       tls,
-      loggedIn: (database) => events.onLogin?.(name, database),
+      loggedIn: (database) => {
+        this.login = database;
+        events.onLogin?.(name, database);
+      },
       clientSent: (bytes) => this.#read(() => this.#clientSent(bytes)),
       storeSent: (bytes) => this.#read(() => this.#storeSent(bytes)),
       ended: (byStore) => this.cut(byStore),

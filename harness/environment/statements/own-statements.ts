@@ -21,6 +21,7 @@ export interface Sighting extends SeenStatement {
 /** What the store proxy knows of a statement beyond its text. */
 interface StatementFacts {
   readonly database: string;
+  readonly login?: string | undefined;
   readonly faults: readonly StatementFault[];
   /** An earlier statement has opened its transaction. */
   readonly isInTransaction: boolean;

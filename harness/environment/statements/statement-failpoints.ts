@@ -155,7 +155,12 @@ export class StatementFailpoints {
       const { identity, session, faults = [] } = step;
       const ours = this.#names.ownerOf(identity) === null ? "inferred" : "named";
       const whose = owner === null ? "unknown" : owner === (key ?? reference) ? ours : "other";
-      const facts = { database: session.database, faults, isInTransaction: session.isInTransaction };
+      const facts = {
+        database: session.database,
+        login: session.login,
+        faults,
+        isInTransaction: session.isInTransaction,
+      };
       seen.push({ ...seenAs(passing, names), whose, session, facts });
     };
     const stop = this.#watch.begin();

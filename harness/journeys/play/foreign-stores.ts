@@ -1,4 +1,5 @@
 /** Names the stores that a service uses beside those of the run. No checkpoint holds them. */
+import { usedDatabases } from "../../environment/databases/used-databases.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 
@@ -7,8 +8,6 @@ export const NO_SUPPORT =
 
 /** By the name under which a run starts such a server. */
 const SCHEMES = { postgres: /^postg/, mysql: /^(mysql|mariadb)/, redis: /^(redis|valkey)/, amqp: /^amqp/ };
-/** A migration tool logs in there to see whether its database exists. */
-const OF_SERVER = ["postgres", "template1", "mysql", "information_schema"];
 const SCHEME = /^(?:jdbc:)?([a-z][\w+]*):\/\//;
 
 /** In sentences. They name a setting, and never its value, which may hold a password. */
@@ -26,18 +25,12 @@ export function foreignStores(file: TargetFile, running: RunningTarget): readonl
   ];
 }
 
-function onSharedServers({ databases, ownServers = [], storeProxies, workers }: RunningTarget): readonly string[] {
-  const proxies = [...storeProxies, ...(workers?.all.flatMap(({ proxy }) => proxy ?? []) ?? [])];
-  return Object.entries(databases)
-    .filter(([name]) => !ownServers.includes(name))
-    .flatMap(([name, url]) =>
-      proxies
-        .flatMap(({ logins }) => [...(logins.get(name) ?? [])])
-        .filter((one) => `/${one}` !== new URL(url).pathname),
-    )
-    .filter((name) => !OF_SERVER.includes(name))
+function onSharedServers(running: RunningTarget): readonly string[] {
+  return usedDatabases(running)
+    .filter(({ store, further }) => further !== undefined && !running.ownServers?.includes(store))
     .map(
-      (name) => `the database ${name} is not restored, because it is on your own server: let the run start a server`,
+      ({ further }) =>
+        `the database ${further} is not restored, because it is on your own server: let the run start a server`,
     );
 }
 

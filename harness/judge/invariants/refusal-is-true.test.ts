@@ -3,6 +3,7 @@ import { strict } from "../../contracts/strict.ts";
 import { callAt, withOutbound } from "../../dev/testing/call-history.ts";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { reconciled } from "../../dev/testing/reconciled.ts";
+import { historyOf } from "../../history/history-builder.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
 import { type ContractOverrides, contractOverridesSchema, extendContract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";

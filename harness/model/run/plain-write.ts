@@ -8,6 +8,6 @@ export interface PlainWrite {
   readonly hasKey: boolean;
   /** It writes a table that the `effects` query reads. */
   readonly isEffect: boolean;
-  /** Its name in the target file. Left out if the request uses only one. */
+  /** Its name in the target file, with its own name if one server has several. Left out if the request uses only one. */
   readonly database?: string;
 }

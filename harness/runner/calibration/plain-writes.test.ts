@@ -19,6 +19,19 @@ test("a write on another connection commits alone, even in the middle of a trans
   expect(commits(order, key, seen("commit", true), commit)).toEqual(["key 1", "effect 2"]);
 });
 
+test("two databases on one server are told apart", () => {
+  const to = (login: string, one: SeenStatement) => ({
+    ...one,
+    facts: { database: "postgres", login, faults: [], isInTransaction: true },
+  });
+  const databases = (ofKey: string) =>
+    plainWritesOf([to("shop", order), to("shop", commit), to(ofKey, key), to(ofKey, commit)], []).map(
+      ({ database }) => database,
+    );
+  expect(databases("keys")).toEqual(["postgres (shop)", "postgres (keys)"]);
+  expect(databases("shop")).toEqual([undefined, undefined]);
+});
+
 test("nothing is recorded if two transactions were open at once, or a commit was not seen", () => {
   expect(commits(order, key, commit, commit)).toEqual([]);
   expect(commits(key, commit, order)).toEqual([]);

@@ -25,16 +25,26 @@ export function plainWritesOf(seen: readonly Seen[], effectTables: readonly stri
     }
   }
   if (open.length > 0) return [];
-  const hasSeveral = new Set(seen.map(({ facts }) => facts?.database)).size > 1;
+  const hasSeveral = new Set(seen.map((one) => databaseOf(one, seen))).size > 1;
   return commits.flatMap((writes, index) =>
-    writes.map(({ name, statement, hasKey, facts }) => ({
-      text: name.slice(0, TEXT_CHARACTERS),
-      commit: index + 1,
-      hasKey,
-      isEffect: statement.writes.some((table) => effectTables.includes(table)),
-      ...(hasSeveral && facts && { database: facts.database }),
-    })),
+    writes.map((write) => {
+      const database = hasSeveral ? databaseOf(write, seen) : undefined;
+      return {
+        text: write.name.slice(0, TEXT_CHARACTERS),
+        commit: index + 1,
+        hasKey: write.hasKey,
+        isEffect: write.statement.writes.some((table) => effectTables.includes(table)),
+        ...(database !== undefined && { database }),
+      };
+    }),
   );
+}
+
+/** Its name in the target file, and its own name if the request uses several databases of that server. */
+function databaseOf({ facts }: Seen, seen: readonly Seen[]): string | undefined {
+  const isOther = (other: Seen): boolean =>
+    other.facts?.database === facts?.database && other.facts?.login !== facts?.login;
+  return facts?.login !== undefined && seen.some(isOther) ? `${facts.database} (${facts.login})` : facts?.database;
 }
 
 /**

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { COMMANDS_LOG } from "../../environment/commands.ts";
 import { sqliteFileOf } from "../../environment/databases/sqlite-file.ts";
+import { usedDatabases } from "../../environment/databases/used-databases.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Trace, TracedLog } from "../../model/run/trace.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -84,7 +85,7 @@ export function storesOf(
 ): Pick<Trace, "hasStatements" | "unseen" | "hasSeveralDatabases"> {
   const hasSqlite = running.controls.sqlite !== undefined || sqliteFileOf(target.file)?.isGuess === false;
   const unseen = [...(hasSqlite && !isSqliteHeard ? ["SQLite"] : []), ...(running.unknownStores ?? [])];
-  const databases = Object.keys(running.databases).filter((name) => !name.startsWith("redis"));
+  const databases = usedDatabases(running).filter(({ store }) => !store.startsWith("redis"));
   return {
     hasStatements: running.storeProxies.length > 0 || isSqliteHeard,
     ...(unseen.length > 0 && { unseen }),

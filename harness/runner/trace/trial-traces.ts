@@ -2,7 +2,9 @@
  * The traces of trials on checkpoints. One trial runs at a time, so all steps until the next one are its own, also those
  * of its jobs. Only a second play can fail, so the steps of other plays are dropped, and a long run needs no more memory.
  */
+
 import { grouped } from "../../core/grouped.ts";
+import { usedDatabases } from "../../environment/databases/used-databases.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
@@ -77,7 +79,7 @@ export class TrialTraces implements Disposable {
       const text = JSON.stringify(given, (field, value) => (field === "name" ? redacted(value, secrets) : value));
       const trace = play && this.#traceOf(play, trial.end.heldUntil);
       const { unseen } = trace ?? storesOf(this.#stage);
-      const hasOneDatabase = Object.keys(running.databases).length + Number(this.#hasSqlite) === 1 && !unseen;
+      const hasOneDatabase = usedDatabases(running).length + Number(this.#hasSqlite) === 1 && !unseen;
       return {
         ...trial,
         plan: JSON.parse(text) as TrialPlan,
