@@ -100,6 +100,8 @@ export const reportSchema = z.strictObject({
   summary: summarySchema.optional(),
   /** One entry for each route. Left out by older releases, under load, and for clients. */
   routes: z.array(reportedRoute).optional(),
+  /** Only with a suite: how many of `routes` have had trials. */
+  testedRoutes: z.int().optional(),
   /** How the run ended. `cut`: its history ends before it does. Left out by older releases, and for clients. */
   ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
   target: z.string(),

@@ -17,6 +17,10 @@ const reportedTrial = z.strictObject({
 
 export type ReportedTrial = z.output<typeof reportedTrial>;
 
+export function testedAmong(routes: readonly ReportedRoute[]): number {
+  return routes.filter(({ result, repeat }) => result === "fail" || repeat !== undefined).length;
+}
+
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
   result: z

@@ -25,12 +25,16 @@ export function journeyRules(file: unknown, directory: string): readonly Mistake
   return [
     ...problems.map((problem) => ({ path: ["journeys"], isName: true, problem })),
     ...all.flatMap(([name, one]) =>
-      (isMap(one) ? problemsOf(one, directory) : []).map((problem) => ({ path: ["journeys", name], problem })),
+      (isMap(one) ? problemsOf(one, directory, mapIn(file, ["start"])) : []).map((problem) => ({
+        path: ["journeys", name],
+        problem,
+      })),
     ),
   ];
 }
 
-function problemsOf({ command, file }: Json, directory: string): readonly string[] {
+function problemsOf({ command, file, suite }: Json, directory: string, start: Json): readonly string[] {
+  if (suite !== undefined) return suiteProblems(command ?? file, start);
   if (command !== undefined && file !== undefined)
     return ["found both `command` and `file`, expected one of them: make two journeys"];
   if (command === undefined && file === undefined)
@@ -43,6 +47,15 @@ function problemsOf({ command, file }: Json, directory: string): readonly string
   return paths
     .filter((path) => !isFile(resolve(directory, path)))
     .map((path) => `found no file ${path}, expected a path that starts at the folder of the target file`);
+}
+
+function suiteProblems(other: unknown, { compose, sandbox }: Json): readonly string[] {
+  if (other !== undefined) return ["found `suite` beside `command` or `file`, expected one of them: make two journeys"];
+  if (compose !== undefined)
+    return ["found `suite` and `start.compose`, expected `start.command`: a suite runs in the sandbox of the service"];
+  if (sandbox === undefined)
+    return ["found `suite` and no `start.sandbox`, expected `sandbox: true`: a suite may reset your own database"];
+  return [];
 }
 
 function isFile(path: string): boolean {

@@ -20,7 +20,7 @@ export async function firstLook<Result>(
   options: Pick<
     EnvironmentOptions,
     "database" | "toxiproxy" | "skipAddressCheck" | "takesAnyResponse" | "showsChanges" | "beforeData"
-  >,
+  > & { readonly stores?: EnvironmentOptions["stores"] },
   look: (running: RunningTarget, signal: AbortSignal, progress: ReturnType<typeof progressOn>) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);
@@ -31,8 +31,8 @@ export async function firstLook<Result>(
     await using environment = await Environment.open(target, {
       // `init` has checked the addresses before its first start.
       skipAddressCheck: true,
-      ...options,
       stores: STORES,
+      ...options,
       stage: "calm",
       usesLinks: false,
       endsAtOtherPort: true,

@@ -26,6 +26,7 @@ import type { TargetPart } from "../target/target-parts.ts";
 import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
 import { checkWindowsAreOurs, LOAD_FILES, pageCode, saveLoad, withEvidencePage } from "./load-files.ts";
+import { withoutSuites } from "./without-suites.ts";
 
 type Part = Pick<TargetPart, "target">;
 
@@ -120,7 +121,9 @@ async function runnerOf(
   if (played === undefined || unknown !== undefined)
     throw new Failure("usage", `--operation: found ${unknown}, expected only journeys: ${names.join(", ")}`);
   const { runJourneyLoad } = await import("../../load/journeys/journey-load.ts");
-  return (options) => runJourneyLoad(played, weights ?? new Map(names.map((name) => [name, 1])), options);
+  const target = withoutSuites(played, weights?.keys());
+  const evenly = new Map(Object.keys(target.file.journeys ?? {}).map((name) => [name, 1]));
+  return (options) => runJourneyLoad(target, weights ?? evenly, options);
 }
 
 /** An interrupted load never passes, even if the signal came after its last check. */

@@ -4,6 +4,7 @@ import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { startedForLoad } from "../../api/load/load-target.ts";
+import { withoutSuites } from "../../api/load/without-suites.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
 import { saveThenShow } from "../../api/reports/save-then-show.ts";
@@ -94,7 +95,7 @@ async function targetsAt(
     );
   return files.map((parts) => {
     const { target } = (isOfRoutes && parts.find((one) => one.target.file.journeys)) || parts[0];
-    if (target.file.journeys) return startedForLoad(target);
+    if (target.file.journeys) return startedForLoad(withoutSuites(target));
     if (isOfRoutes)
       throw new Failure(
         "usage",

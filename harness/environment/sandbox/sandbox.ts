@@ -31,6 +31,7 @@ const LIST = new Intl.ListFormat("en", { type: "disjunction" });
 /** They run on this machine, also beside a compose stack. */
 const STEPS = ["install", "migrate", "prepare", "seed"] as const;
 const AT_RISK = "so the service can reach your own databases and real providers";
+export const NO_SANDBOX = `this machine has no sandbox, ${AT_RISK}`;
 /** The search reads the whole project, so the environments of a run share it. */
 const riskChecks = new WeakMap<Target, Promise<void>>();
 
@@ -123,9 +124,8 @@ async function protectionOf(
     await check;
   }
   if (typeof proof === "string") {
-    const lack = `this machine has no sandbox, ${AT_RISK}`;
-    sayOnce(`${lack}: ${proof}`);
-    return { confine: null, notes: [lack] };
+    sayOnce(`${NO_SANDBOX}: ${proof}`);
+    return { confine: null, notes: [NO_SANDBOX] };
   }
   reaper.onBlock = (block) => noteBlock(target, block);
   const gaps = [

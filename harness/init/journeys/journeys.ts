@@ -4,7 +4,6 @@ import { Failure } from "../../core/fail.ts";
 import { readyPathsIn } from "../../detect/source/routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
-import type { Recorded } from "../../recordings/recorded.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
 import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
@@ -20,15 +19,8 @@ import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
+import { type Proof, provedEitherWay } from "./suites.ts";
 import { runTest } from "./test-run.ts";
-
-interface Proof {
-  readonly given: Given;
-  readonly requests: readonly Recorded[];
-  readonly notes: readonly string[];
-  /** The SQLite file of the service. */
-  readonly on?: string;
-}
 
 /** `untested`: recorded routes that no journey has. */
 export async function initJourneys(
@@ -40,14 +32,14 @@ export async function initJourneys(
   const { output } = session;
   const journeys = Object.keys(first.journeys ?? {});
   const notes = [...known];
-  let proof: Proof = { given: first, requests: [], notes: [] };
+  let proof: Proof = { given: first, requests: 0, notes: [] };
   let requests = 0;
   // Each test expects a fresh database.
   for (const name of journeys) {
-    proof = await proved(proof.given, name, session).catch(async (error: unknown) => {
+    proof = await provedEitherWay(proof.given, name, session, proved).catch(async (error: unknown) => {
       throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
     });
-    requests += proof.requests.length;
+    requests += proof.requests;
     notes.push(...proof.notes);
   }
   const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText);
@@ -83,7 +75,11 @@ async function proved(given: Given, name: string, session: Session): Promise<Pro
       calls.some(({ dependency, undeclaredKey }) => dependency === one && undeclaredKey !== undefined) ||
       (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined && sendsCallKeys(files));
     const keyed = withKeysAt(withStart({ ...given, isInstalled: true }, { ...found }), hasKeys);
-    return { ...keyed, requests, ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)) };
+    return {
+      ...keyed,
+      requests: requests.length,
+      ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)),
+    };
   });
 }
 

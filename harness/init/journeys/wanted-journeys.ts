@@ -42,6 +42,7 @@ export function journeysOf(given: Given, { recordCommand, recordVariable, record
   const back = relative(serviceFolder(given), ".");
   const command = back === "" ? recordCommand : `cd ${shellWord(back)} && ${recordCommand}`;
   const script = recordCommand.split(/[\s"']+/).findLast((word) => /\w\.[a-z]{1,4}$/.test(word));
+  if (Object.keys(own).some((one) => valueIn(own, [one, "suite"]) === command)) return own;
   const name =
     Object.keys(own).find((one) => valueIn(own, [one, "command"]) === command) ??
     freeName(script ?? "test", (one) => Object.hasOwn(own, one));

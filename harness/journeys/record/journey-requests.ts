@@ -38,8 +38,8 @@ export function requestsOf(
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return exchanges.map((one, index) => {
-    const route = routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
-    const formerRoute = withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
+    const route = one.routeInSuite ?? routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
+    const formerRoute = one.routeInSuite ?? withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
     const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
@@ -55,11 +55,11 @@ export function requestsOf(
       name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
       route,
       formerRoute,
-      formerName: routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
+      formerName: one.routeInSuite ?? routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
       answer,
       onceBy,
       response,
-      after: exchanges[index + 1]?.before ?? end,
+      after: one.routeInSuite ? one.settled : (exchanges[index + 1]?.before ?? end),
       changes,
       shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),
     };

@@ -7,6 +7,7 @@ import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
 import { until } from "../../environment/until.ts";
 import { failedProcessText } from "../../environment/work/failed-process.ts";
+import type { RouteGap } from "../../model/run/restored.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -28,7 +29,7 @@ const ENDLESS_TIMES = 10;
 const OUTPUT_LINES = 25;
 const NOW_MS = 600_000;
 /** The silence after a write that ends its late work. `none` is for a test that counts on a job not having run yet. */
-const PAUSES_MS = { none: 0, short: 200, long: 2_500 };
+export const PAUSES_MS = { none: 0, short: 200, long: 2_500 };
 /** Nothing follows the last request, so its work gets longer. */
 const END_TIMES = 3;
 
@@ -51,12 +52,15 @@ export interface Exchanged {
   readonly reads: readonly string[];
   /** Those that it or its work has called. */
   readonly dependencies: readonly string[];
+  /** Only for a request of a suite, which has the rows of its own test. No other request comes before or after it. */
+  readonly routeInSuite?: string;
 }
 
 export interface RecordedTest {
   readonly exchanges: readonly Exchanged[];
   readonly end: Checkpoint;
   readonly hasUpgrades: boolean;
+  readonly suite?: { readonly gaps: readonly RouteGap[]; readonly notes: readonly string[] };
 }
 
 /** The test has failed, hangs, or has sent nothing. No verdict is possible. */
@@ -142,14 +146,14 @@ function testRequestOf({ request: { method }, outcome, before }: Exchanged): Tes
 }
 
 /** A test may print a secret before it sends it. */
-async function redactAgain(log: string, secrets: readonly string[]): Promise<void> {
+export async function redactAgain(log: string, secrets: readonly string[]): Promise<void> {
   // A log that could not be written has no secret.
   const text = await readFile(log, "utf8").catch(() => "");
   const clean = redacted(text, secrets);
   if (clean !== text) await writeFile(log, clean);
 }
 
-function withCheckpoints(
+export function withCheckpoints(
   target: RestorableTarget,
   exchanges: (Exchanged & Work)[],
   pauseMs: number,

@@ -3,14 +3,14 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
-import { repeatOf } from "../../model/run/restored.ts";
+import { type RouteGap, repeatOf } from "../../model/run/restored.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import { operationRows } from "../../report/operation-rows.ts";
 import type { Report } from "../../report/report.ts";
-import { type FailedRoute, type ReportedRoute, worstOf } from "../../report/reported-route.ts";
+import { type FailedRoute, type ReportedRoute, testedAmong, worstOf } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { levelOf } from "../judge/assessment.ts";
 import { OF_WHOLE_ROUTE } from "../judge/policy.ts";
@@ -26,7 +26,7 @@ const UNREACHED = "not tested: no journey reaches it";
 const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared", "trials"] as const;
 const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 
-export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes"> {
+export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes" | "testedRoutes"> {
   const { run, scenarios } = judgement.history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
   const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
@@ -37,8 +37,14 @@ export function routesIn(judgement: Judgement, report: Report): Pick<Report, "ro
   const untested = (run?.untested ?? []).map(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
   );
-  const routes = joinedRoutes([...rows, ...untested, ...unreachedRows(groups, run?.untested ?? [])]);
-  return routes.length === 0 ? {} : { routes };
+  const ofSuites = groups.flatMap(({ restored }) => restored.suiteGaps ?? []).map(gapRowOf);
+  const routes = joinedRoutes([...rows, ...untested, ...ofSuites, ...unreachedRows(groups, run?.untested ?? [])]);
+  const hasSuite = groups.some(({ restored }) => restored.suiteGaps);
+  return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
+}
+
+function gapRowOf({ route, reason }: RouteGap): ReportedRoute {
+  return { route, result: "skip", reason: `not tested: ${reason}`, operations: [] };
 }
 
 function unreachedRows(groups: readonly RestoredGroup[], listed: readonly string[]): readonly ReportedRoute[] {

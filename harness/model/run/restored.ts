@@ -19,6 +19,12 @@ export interface MemberFacts {
   readonly otherField?: string | undefined;
 }
 
+/** A route that a suite has reached, and why the run could not send its request to the real service. */
+export interface RouteGap {
+  readonly route: string;
+  readonly reason: string;
+}
+
 export interface RestoredRoute {
   readonly journey: string;
   /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
@@ -47,6 +53,8 @@ export interface RestoredRoute {
   readonly isUnsaved?: true;
   /** Only in the first group of a journey: the routes in the code of the service to which its test sent nothing. */
   readonly unreached?: readonly string[];
+  /** Only in the first group of a journey with `suite`. */
+  readonly suiteGaps?: readonly RouteGap[];
   /** If the run asks about its repeat: the code that runs again. */
   readonly source?: Source;
   /** Why it was not tested, or not to the end. */

@@ -25,6 +25,13 @@ export const journey = z.strictObject({
     .describe(
       "A test that sends HTTP requests to `$IDEMPROOF_URL`. It runs in the folder and the sandbox of the service, with its variables",
     ),
+  suite: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "Instead of `command`: tests that call the application in their own process, such as `pytest` or `npm test`. A run sends their requests to the real service, each on the rows of its test",
+    ),
   file: z
     .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
     .meta({ title: "a path, or a list of paths" })
@@ -40,7 +47,9 @@ export const journey = z.strictObject({
     .int()
     .min(1_000)
     .optional()
-    .describe("For how long the test may send no request before it counts as hanging. Default: 60000"),
+    .describe(
+      "For how long the test may send no request before it counts as hanging. Default: 60000, and 180000 for a suite",
+    ),
   environments: z
     .int()
     .min(1)

@@ -9,6 +9,7 @@ import { withFewQuestions } from "../remarks/few-questions.ts";
 import { sourcesOf } from "../remarks/sources.ts";
 import { omittedIn } from "../remarks/uncalled.ts";
 import type { Report, ReportedViolation } from "../report.ts";
+import { testedAmong } from "../reported-route.ts";
 import { resultOf } from "../reporters/failures/known-text.ts";
 import type { Warning } from "../reporters/questions.ts";
 import { joinedSummary } from "./join-summaries.ts";
@@ -53,13 +54,15 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     .filter(({ report }) => report === undefined || busy.length === 0 || !isIdleShard(report))
     .map(({ name, folder, report }) => ({ name, folder, summary: report?.summary }));
   const { unresolved, ...counts } = together(parts.map(reconciliationOf));
+  const routes = joinedRoutes(reports.flatMap((one) => one.routes ?? []));
   const watched = joinedWatched(reports);
   return {
     ...base,
     verdict: resultBy(({ verdict }) => verdict),
     reasons: [...textsFromParts(base, ({ reasons }) => reasons), ...notTested],
     summary: joinedSummary(summaries),
-    routes: joinedRoutes(reports.flatMap(({ routes = [] }) => routes)),
+    routes,
+    ...(reports.some((one) => one.testedRoutes !== undefined) && { testedRoutes: testedAmong(routes) }),
     ending: reports.find(({ ending }) => ending !== "done")?.ending ?? "done",
     durationMs: sum(({ durationMs }) => durationMs),
     attempts: sum(({ attempts }) => attempts),

@@ -110,7 +110,9 @@ export function routeCounts(report: Report): string {
     const { length } = rows.filter((one) => one.count === count);
     return length === 0 ? [] : `${length} ${word}`;
   });
-  return rows.length === 0 ? "no route was tested" : `${counted(rows.length, "route")}: ${counts.join(", ")}`;
+  const all = counted(rows.length, "route");
+  const whole = report.testedRoutes === undefined ? all : `${report.testedRoutes} of ${all} tested`;
+  return rows.length === 0 ? "no route was tested" : `${whole}: ${counts.join(", ")}`;
 }
 
 /** A defect of an operation names only the first of its requests, so any new one may be of this route too. */

@@ -4,7 +4,8 @@ import { NOTES } from "./notes.ts";
 import { ORMS } from "./orms.ts";
 import { SQLITE } from "./sqlite.ts";
 
-export const PYTHON_HOOK = `${NOTES}${DRIVERS}${ORMS}${SQLITE}
+/** The end of a `sitecustomize.py` that has `PATCHES`, `SETTINGS`, and `HERE`. */
+export const PATCH_ON_IMPORT = `
 
 class PatchOnImport:
     @staticmethod
@@ -33,3 +34,5 @@ hidden = importlib.machinery.PathFinder.find_spec("sitecustomize")
 if hidden and hidden.loader:
     hidden.loader.exec_module(importlib.util.module_from_spec(hidden))
 `;
+
+export const PYTHON_HOOK = `${NOTES}${DRIVERS}${ORMS}${SQLITE}${PATCH_ON_IMPORT}`;

@@ -7,16 +7,12 @@ const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "hos
 
 /** A module that loads the project's own `settings`, and changes them for a run. */
 export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlKind): string {
-  const address =
-    kind === "sqlite"
-      ? ['NAME="${scratch}/app.db"']
-      : Object.entries(PARTS).map(([name, part]) => `${name}="\${${kind}.${part}}"`);
   const isSameEngine = files.find(new RegExp(`backends\\.(${kind}|postgis)`)) && !files.find(/backends\.sqlite3/);
   // Other options belong to another engine, or ask for TLS.
   const keepsOptions = kind === "sqlite" || (isSameEngine && !files.find(/sslmode|ssl_require/));
   const changes = [
     ...(isSameEngine ? [] : [`ENGINE="django.db.backends.${ENGINES[kind]}"`]),
-    ...address,
+    ...addressOf(kind),
     ...(keepsOptions ? [] : ["OPTIONS={}"]),
   ];
   return [
@@ -33,4 +29,15 @@ export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlK
       : []),
     'ALLOWED_HOSTS, SECURE_SSL_REDIRECT = ["127.0.0.1"], False\n',
   ].join("\n");
+}
+
+/** The same module with PostgreSQL in place of SQLite. Any other text stays as it is. */
+export function onPostgres(settings: string): string {
+  const changes = [`ENGINE="django.db.backends.${ENGINES.postgres}"`, ...addressOf("postgres"), "OPTIONS={}"];
+  return settings.replace(/(?<=\.update\().*scratch\}\/app\.db"/, () => changes.join(", "));
+}
+
+function addressOf(kind: SqlKind): readonly string[] {
+  if (kind === "sqlite") return ['NAME="${scratch}/app.db"'];
+  return Object.entries(PARTS).map(([name, part]) => `${name}="\${${kind}.${part}}"`);
 }

@@ -17,6 +17,7 @@ import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "../../record/record-test.ts";
 import { unreadBodies } from "../../record/request-content.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
+import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
 import { isEntrance, type JourneyRoute, laterThan } from "../journey-route.ts";
 import { placeInWords } from "../keys/key-place.ts";
 import { learnRepeat } from "../own-trials.ts";
@@ -38,6 +39,8 @@ export class JourneyRun {
   readonly target: RestorableTarget;
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
+  /** Only for a suite. */
+  gaps: SuiteGaps | undefined;
   /** The recorded routes that seem to write, until their clean plays have ended. A run that ends before still lists them. */
   #waiting: readonly JourneyRoute[] = [];
   /** The routes of the first recording are known. */
@@ -134,7 +137,9 @@ export class JourneyRun {
 
   async #routesAmong(all: readonly JourneyRequest[], isWanted: Choice): Promise<readonly JourneyRoute[]> {
     const routes: JourneyRoute[] = [];
-    const writers = await findWriters(this.tools, this.target, all, isWanted);
+    const writers = await (this.gaps
+      ? this.gaps.cleanWriters(this.tools, this.target, all, isWanted)
+      : findWriters(this.tools, this.target, all, isWanted));
     this.#roles ??= await rolesIn(this.tools, this.target, all);
     for (const writer of writers) routes.push(await this.routeOf(writer, all));
     return routes;
@@ -145,7 +150,10 @@ export class JourneyRun {
     this.target.isRestartUseless = false;
     this.#start ??= await this.target.checkpoint();
     try {
-      return await recordTest(this.tools.stage, this.target, this.name, this.file, this.#pauses);
+      if (this.file.suite === undefined)
+        return await recordTest(this.tools.stage, this.target, this.name, this.file, this.#pauses);
+      const { recordSuite } = await import("../../record/suite/record-suite.ts");
+      return await recordSuite(this.tools.stage, this.target, this.name, this.#pauses, this.#start);
     } catch (error) {
       if (!(error instanceof TestFailure)) throw error;
       if (error.mayNeedHaste) this.#pauses = "none";
@@ -155,7 +163,8 @@ export class JourneyRun {
     }
   }
 
-  #noteGaps({ hasUpgrades }: RecordedTest, all: readonly JourneyRequest[]): void {
+  #noteGaps({ hasUpgrades, suite }: RecordedTest, all: readonly JourneyRequest[]): void {
+    this.gaps ??= suite && new SuiteGaps(suite, all);
     if (hasUpgrades) this.omitted.add(`the messages of ${this.name} over WebSockets were not tested`);
     for (const sentence of unreadBodies(all)) this.omitted.add(sentence);
     const contract = this.#contract;
@@ -174,8 +183,9 @@ export class JourneyRun {
     }
   }
 
-  async #madeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
+  async #madeOf(writer: Writer, recorded: readonly JourneyRequest[]): Promise<JourneyRoute> {
     const { request, plays, isRefused = false } = writer;
+    const all = request.routeInSuite ? [request] : recorded;
     const facts = await factsOf(writer, all, this.name, this.#roles);
     const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
     return { request, run, all, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
@@ -185,7 +195,7 @@ export class JourneyRun {
     const { request, plays, problem } = writer;
     const route = await this.#madeOf(writer, all);
     const { run } = route;
-    plays.isEntrance = isEntrance(request, all);
+    plays.isEntrance = isEntrance(request, route.all);
     run.later = laterThan(route)
       .filter((one) => one.isScheduled || one.onceBy === "event")
       .slice(0, HEALERS_MAX);

@@ -41,7 +41,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   if (expiring.length > 0)
     timed.push(`not compared, because only some equal plays write these keys, which expire: ${expiring.join(", ")}`);
   const [first] = journey.routes.keys();
-  const sent = all.map(({ request }) => `${request.method} ${request.path}`);
+  const sent = journey.gaps?.reached ?? all.map(({ request }) => `${request.method} ${request.path}`);
   const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
   return {
     ...group,
@@ -49,6 +49,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...group.restored,
       ...(key && { key }),
       ...(unreached && { unreached }),
+      ...(unreached && journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),
       ...(lack !== undefined && { isUnfinished: true }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
@@ -57,6 +58,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...group.omitted,
       ...timed,
       ...journey.omitted,
+      ...(journey.gaps?.notesOn(group.restored.route) ?? []),
       ...journey.target.uncompared,
       ...journey.target.rights.bypassed,
     ],

@@ -1,0 +1,141 @@
+/** Answers the hooks. It reads the rows around a request, and keeps those requests that write something new. */
+import { messageOf } from "../../../core/fail.ts";
+import { grouped } from "../../../core/grouped.ts";
+import { SerialQueue } from "../../../environment/serial-queue.ts";
+import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { bodyTextOf, exactRequest } from "../exact-request.ts";
+import { routeOf } from "../route-names.ts";
+import type { SuiteDatabase } from "./database/suite-database.ts";
+import { changedTables, completed, type RowTexts, readRowTexts } from "./database/test-rows.ts";
+import type { Harvest, SuiteRequest } from "./harvest.ts";
+import type { AfterMessage, BeforeMessage, HookMessage } from "./hooks/hook-message.ts";
+
+/**
+ * Each look at the rows slows the suite, so a path gets only so many: in all, for a GET that has not written yet, and
+ * with a write that is no better than an earlier one. They are counts and not times, so that each run keeps the same requests.
+ */
+const LOOKS = { most: 60, ofReads: 5, useless: 10 };
+/** A request that the real service refuses may have a sibling that it accepts. */
+const REQUESTS_OF_A_WAY = 3;
+const READS = /^(GET|HEAD|OPTIONS)$/;
+/** Of the routes that the tests reach, only these statuses show that the application has none. */
+const NO_ROUTE = [404, 405];
+
+interface Begun {
+  readonly line: string;
+  readonly writes: number;
+  readonly look?: { readonly atMs: number; readonly database: string; readonly texts: RowTexts } | undefined;
+  readonly error?: string;
+}
+
+export class Collector {
+  /** Of the suite, with those that only read. */
+  count = 0;
+  /** By `performance.now()`. */
+  activeAt = 0;
+  readonly #database: SuiteDatabase;
+  readonly #queue = new SerialQueue();
+  readonly #begun = new Map<string, Begun>();
+  /** By the line of a request, without its ids. */
+  readonly #looks = new Map<string, { all: number; useless: number; hasWritten: boolean }>();
+  readonly #ways = new Map<string, SuiteRequest[]>();
+  readonly #gaps = new Map<string, string>();
+
+  constructor(database: SuiteDatabase) {
+    this.#database = database;
+  }
+
+  get harvest(): Pick<Harvest, "ways" | "gaps"> {
+    const byRoute = grouped(
+      [...this.#ways].sort(byName).map(([, way]) => way),
+      ([first]) => first?.route,
+    );
+    // A request that wrote nothing is tried only if no other did, because a mock may have taken its work.
+    const ways = [...byRoute.values()].flatMap((all) => all.filter(([one]) => one?.changed.length || all.length === 1));
+    return { ways, gaps: Object.fromEntries([...this.#gaps].filter(([route]) => !byRoute.has(route)).sort(byName)) };
+  }
+
+  readonly take = (message: HookMessage): Promise<void> =>
+    this.#queue.run(async () => {
+      const id = `${message.process} ${message.id}`;
+      const begun = this.#begun.get(id);
+      this.#begun.delete(id);
+      if (message.step === "before") this.#begun.set(id, await this.#begin(message));
+      else if (begun !== undefined) await this.#end(message, begun);
+      this.activeAt = performance.now();
+    });
+
+  async #begin({ process, method, path }: BeforeMessage): Promise<Begun> {
+    this.count += 1;
+    const line = routeOf(exactRequest(method, path, [], new Uint8Array()), () => false);
+    const looks = this.#looks.get(line) ?? { all: 0, useless: 0, hasWritten: false };
+    this.#looks.set(line, looks);
+    const begun = { line, writes: this.#database.writes };
+    const mayWrite = !READS.test(method) || looks.hasWritten || looks.all < LOOKS.ofReads;
+    if (!mayWrite || looks.all >= LOOKS.most || looks.useless >= LOOKS.useless) return begun;
+    looks.all += 1;
+    try {
+      await using source = await this.#database.sourceFor(process);
+      return { ...begun, look: { atMs: Date.now(), database: source.database, texts: await readRowTexts(source) } };
+    } catch (error) {
+      return { ...begun, error: messageOf(error) };
+    }
+  }
+
+  async #end(message: AfterMessage, { line, writes, look, error }: Begun): Promise<void> {
+    const { method, path, headers, body, status, params } = message;
+    const request = exactRequest(method, path, headers, Buffer.from(body, "base64"));
+    const route = routeOf(request, () => false, params);
+    const looks = this.#looks.get(line) ?? { useless: 0, hasWritten: false };
+    const hasWritten = this.#database.writes > writes;
+    const isWriter = hasWritten || !READS.test(method);
+    if (isWriter || look) keepSecretsOf({ headers: request.headers, url: path, body: bodyTextOf(request) });
+    if (status >= 400) {
+      if (!READS.test(method) && !NO_ROUTE.includes(status) && !this.#gaps.has(route))
+        this.#gaps.set(route, "no test gets a success from it");
+      return;
+    }
+    looks.hasWritten ||= hasWritten;
+    if (isWriter)
+      this.#gaps.set(
+        route,
+        error ? unread(error) : "only late tests of it write, and the hook had stopped reading its rows",
+      );
+    if (look === undefined || !isWriter) return;
+    try {
+      if (!(await this.#keep(message, route, look))) looks.useless += Number(hasWritten);
+    } catch (cause) {
+      this.#gaps.set(route, unread(messageOf(cause)));
+    }
+  }
+
+  /** False: it is no better than those that are kept. */
+  async #keep(message: AfterMessage, route: string, look: NonNullable<Begun["look"]>): Promise<boolean> {
+    const { step: _, id: __, params: ___, process, ...sent } = message;
+    await using source = await this.#database.sourceFor(process);
+    if (source.database !== look.database) throw new Error("the test uses several databases");
+    const changed = changedTables(look.texts, await readRowTexts(source));
+    if (changed.length === 0 && READS.test(sent.method)) return !this.#gaps.delete(route);
+    const name = `${route} ${changed}`;
+    const way = this.#ways.get(name) ?? [];
+    const worst = way[REQUESTS_OF_A_WAY - 1];
+    if (worst !== undefined && mocksOf(worst) <= mocksOf(sent)) return false;
+    const request = { ...sent, route, changed, atMs: look.atMs, rows: await completed(look.texts, source) };
+    const best = [...way, request].sort((one, other) => mocksOf(one) - mocksOf(other));
+    this.#ways.set(name, best.slice(0, REQUESTS_OF_A_WAY));
+    return true;
+  }
+}
+
+function mocksOf({ replaced = [] }: Pick<SuiteRequest, "replaced">): number {
+  return replaced.length;
+}
+
+function unread(cause: string): string {
+  return `the rows of its test could not be read (${cause})`;
+}
+
+/** Tests may run in any order, and the names of the routes must not depend on it. */
+function byName([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number {
+  return one < other ? -1 : 1;
+}

@@ -1,0 +1,81 @@
+/** Makes the recording of a journey with `suite`: from its saved harvest, or from a new one if that no longer fits. */
+import { join } from "node:path";
+import { counted } from "../../../core/counted.ts";
+import { Environment } from "../../../environment/environment.ts";
+import type { JourneyFile } from "../../../model/target/journeys.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import type { Checkpoint } from "../../play/checkpoint.ts";
+import type { RestorableTarget } from "../../play/restorable-target.ts";
+import { PAUSES_MS, type Pauses, type RecordedTest, TestFailure } from "../record-test.ts";
+import { seenQueues } from "../seen-jobs.ts";
+import { SuiteDatabase } from "./database/suite-database.ts";
+import { schemaDigestOf } from "./database/test-rows.ts";
+import type { Harvest } from "./harvest.ts";
+import { type Replayed, replay } from "./replay.ts";
+import { runSuite } from "./run-suite.ts";
+import { SavedHarvest } from "./saved-harvest.ts";
+
+const REASONS_MAX = 5;
+
+/** The environments of a run share one run of the suite. */
+const newHarvests = new WeakMap<JourneyFile, Promise<Harvest>>();
+
+export async function recordSuite(
+  stage: Stage,
+  target: RestorableTarget,
+  name: string,
+  pauses: Pauses,
+  start: Checkpoint,
+): Promise<RecordedTest> {
+  const journey = stage.target.file.journeys?.[name] as JourneyFile;
+  const file = new SavedHarvest(stage.target, name);
+  const play = (one: Harvest) => replay(one, stage, target, start, PAUSES_MS[pauses]);
+  const harvestAgain = (): Promise<Harvest> => {
+    const harvest = newHarvests.get(journey) ?? newHarvest(stage, name);
+    newHarvests.set(journey, harvest);
+    return harvest;
+  };
+  const url = stage.running.databases["postgres"];
+  const saved = newHarvests.has(journey) ? undefined : await file.read();
+  let harvest = saved && url && saved.schema === (await schemaDigestOf(url)) ? saved : await harvestAgain();
+  let played = await play(harvest);
+  // A session may have expired, or the service may now expect other requests.
+  if (harvest.accepted?.some((route) => !routesIn(played).includes(route))) {
+    harvest = await harvestAgain();
+    played = await play(harvest);
+  }
+  const { exchanges, refused } = played;
+  const gaps = [...refused, ...Object.entries(harvest.gaps).map(([route, reason]) => ({ route, reason }))];
+  const last = exchanges.findLast(({ before, settled }) => target.changes(before, settled).length > 0);
+  if (last === undefined) {
+    const lines = gaps.slice(0, REASONS_MAX).map(({ route, reason }) => `\n  ${route}: ${reason}`);
+    const found = `the real service accepted no writing request of the suite, on ${counted(harvest.ways.length, "try", "tries")}`;
+    const fix =
+      "Give it the settings of the tests in start.env, or record a test that sends requests to $IDEMPROOF_URL";
+    throw new TestFailure("not-ready", `journeys.${name}: ${found}. ${fix}${lines.join("")}`);
+  }
+  if (harvest.accepted === undefined) await file.write({ ...harvest, accepted: routesIn(played) });
+  for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
+  return { exchanges, end: last.settled, hasUpgrades: false, suite: { gaps, notes: harvest.notes } };
+}
+
+function routesIn({ exchanges }: Replayed): readonly string[] {
+  return exchanges.flatMap(({ routeInSuite }) => routeInSuite ?? []);
+}
+
+async function newHarvest(
+  { target: whole, running, secrets, signal, trialWatch }: Stage,
+  name: string,
+): Promise<Harvest> {
+  const { start } = whole.file;
+  if (start === undefined || running.folder === undefined)
+    throw new TestFailure("usage", "a suite needs `start.command`");
+  const tell = (progress: string): void => trialWatch?.tell(progress);
+  const target = { ...whole, file: { ...whole.file, start: { ...start, replicas: 1 } } };
+  const logs = join(running.folder.logs, `suite-${encodeURIComponent(name)}`);
+  tell(`running the suite ${name}, because no saved requests fit its tests and the service`);
+  using database = new SuiteDatabase();
+  const options = { ...database.options, stage: "calm", usesLinks: false, logs, secrets, signal, onStep() {} } as const;
+  await using environment = await Environment.open(target, options);
+  return await runSuite(name, { target, running: environment.target, database, signal, tell });
+}

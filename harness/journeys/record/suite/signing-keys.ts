@@ -1,0 +1,28 @@
+/** The values that may be the signing key of the service. Only a replay shows which one is. */
+import { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { Target } from "../../../model/target/target.ts";
+import { projectOf } from "./test-files.ts";
+
+const KEY_NAME = /secret|signing|(jwt|token|session|cookie|auth|app)_?key/i;
+const OF_OTHERS = /stripe|aws|s3|client|webhook|oauth|captcha|github|google/i;
+const IN_ENV_FILE = /^(?:export )?(\w+)\s*=\s*["']?(.*?)["']?\s*$/gm;
+const QUOTED = /(["'])([^"'\s]{3,})\1(?=\W*$)/;
+/** Each costs one request for each refused one, until a key has worked. */
+const KEYS_MAX = 5;
+
+/** In the order in which they override each other. */
+export function signingKeysOf(target: Target): readonly string[] {
+  const files = new ProjectFiles(projectOf(target));
+  const lines = files.sources.flatMap(({ text }) => text.split("\n").filter((line) => KEY_NAME.test(line)));
+  const ofEnvFiles = [".env", "../.env"].flatMap((path) => [...files.text(path).matchAll(IN_ENV_FILE)]);
+  const named = [
+    ...Object.entries(target.file.start?.env ?? {}),
+    ...Object.entries(process.env).filter(([name]) => KEY_NAME.test(name) && lines.some((line) => line.includes(name))),
+    ...ofEnvFiles.map(([, name = "", value]) => [name, value] as const),
+    ...lines.map((line) => [line.replace(QUOTED, ""), QUOTED.exec(line)?.[2]] as const),
+  ];
+  const keys = named.flatMap(([name, value]) =>
+    value && KEY_NAME.test(name) && !OF_OTHERS.test(name) && !/^[A-Z_]+$/.test(value) ? value : [],
+  );
+  return [...new Set(keys)].slice(0, KEYS_MAX);
+}

@@ -1,0 +1,56 @@
+/** What the trials of a suite leave out. Such a route has a line with its reason, and keeps no other route from a pass. */
+import { grouped } from "../../../core/grouped.ts";
+import type { RouteGap } from "../../../model/run/restored.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import type { TrialTools } from "../../../runner/trials/trial.ts";
+import type { RestorableTarget } from "../../play/restorable-target.ts";
+import { findWriters, type Writer } from "../find-writers.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+import type { RecordedTest } from "../record-test.ts";
+
+const NO_PAIRS = "a suite shows no race between two routes: a journey with `command` beside it does";
+
+export class SuiteGaps {
+  /** The lines of the requests that the suite has sent. */
+  readonly reached: readonly string[];
+  readonly #gaps: RouteGap[];
+  readonly #notes: readonly string[];
+  #isFirst = true;
+
+  constructor({ gaps, notes }: NonNullable<RecordedTest["suite"]>, all: readonly JourneyRequest[]) {
+    this.#gaps = [...gaps];
+    this.#notes = notes;
+    this.reached = [...gaps, ...all].map(({ route }) => route.split(" ", 2).join(" "));
+  }
+
+  /** Each request has its own rows, so no change is the late work of another one. */
+  async cleanWriters(
+    tools: TrialTools,
+    target: RestorableTarget,
+    all: readonly JourneyRequest[],
+    isWanted: (request: JourneyRequest) => boolean,
+  ): Promise<readonly Writer[]> {
+    const writers: Writer[] = [];
+    for (const [request] of grouped(all, ({ shape }) => shape).values())
+      for (const writer of await findWriters(tools, target, [request], isWanted)) {
+        if (writer.problem === undefined || request.answer === "untested") writers.push(writer);
+        // At a later recording, the route has its own record, which says what it lacks.
+        else if (this.#isFirst)
+          this.#gaps.push({ route: request.route, reason: redacted(writer.problem, tools.stage.secrets) });
+      }
+    this.#isFirst = false;
+    return writers;
+  }
+
+  /** The first reason of each route that has no trial. */
+  ofRoutesBeside(tested: readonly string[]): readonly RouteGap[] {
+    const open = this.#gaps.filter(({ route }) => !tested.includes(route));
+    return [...grouped(open, ({ route }) => route).values()].map(([first]) => first);
+  }
+
+  /** For a route that has trials. */
+  notesOn(tested: string): readonly string[] {
+    const own = this.#gaps.filter(({ route }) => route === tested).slice(0, 1);
+    return [...own.map(({ reason }) => `another use of ${tested} was not tested: ${reason}`), ...this.#notes, NO_PAIRS];
+  }
+}
