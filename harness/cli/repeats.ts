@@ -3,6 +3,7 @@
 import { resolve } from "node:path";
 import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/explore/interleaving-again.ts";
 import type { RecordedViolation } from "../api/failures/recorded-violation.ts";
+import { countOf, hasTrialHeld, type Repeat, repeatIn, repeatWithoutRecipe } from "../api/failures/replay.ts";
 import type { EnvironmentChoices } from "../api/run/backends.ts";
 import { type RunOptions, run } from "../api/run/engine.ts";
 import { engineOptionsOf } from "../api/run/engine-options.ts";
@@ -10,7 +11,6 @@ import { prefixed } from "../api/run/run-parts.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { reportOf } from "../report/make-report.ts";
-import { countOf, hasTrialHeld, type Repeat, repeatIn, repeatWithoutRecipe } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { writeReports } from "./output/run-reports.ts";

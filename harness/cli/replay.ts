@@ -3,13 +3,13 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
 import { type RecordedViolation, recordedViolation } from "../api/failures/recorded-violation.ts";
+import { countOf, type Repeat, replayVerdict } from "../api/failures/replay.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
 import type { EnvironmentChoices } from "../api/run/backends.ts";
 import type { GivenAgain } from "../api/target/target-source.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { ReportDirectory } from "../history/report-directory.ts";
-import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { interleavingTitle } from "../report/reporters/failures/interleaving-text.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";

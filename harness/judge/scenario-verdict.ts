@@ -1,7 +1,6 @@
 /** Checks every invariant on the history of one scenario, and says why that does not pass. */
 
 import { counted } from "../core/counted.ts";
-import { uncheckedRoutes } from "../journeys/judge/unchecked-routes.ts";
 import { isKeyCheck } from "../model/run/contract-checks.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import { checkSafely, combine, type Invariant, type Result, type Verdict } from "../model/run/invariant.ts";
@@ -30,6 +29,7 @@ import { withRateLimit } from "./rate-limit.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
+import { uncheckedRoutes } from "./unchecked-routes.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
 import { openRepeatsIn } from "./work-questions.ts";
 

@@ -3,9 +3,9 @@ import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import type { Repeat } from "../../report/replay.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
+import type { Repeat } from "../failures/replay.ts";
 import { type RunOptions, run } from "../run/engine.ts";
 
 type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;

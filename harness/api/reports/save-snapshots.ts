@@ -8,7 +8,7 @@ import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { rolesIn } from "../../journeys/judge/route-roles.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
-import { repeatOf } from "../../model/run/restored.ts";
+import { repeatOf } from "../../model/run/route-facts.ts";
 import { type JourneyFile, plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";

@@ -6,7 +6,7 @@ import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
-import type { RestoredRoute, TrialEnd } from "../../model/run/restored.ts";
+import type { RestoredRoute, TrialEnd } from "../../model/run/route-facts.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { KnownFile } from "../../report/known-file.ts";

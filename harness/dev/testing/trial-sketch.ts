@@ -1,6 +1,6 @@
 /** Builds the group of one route, `A`, for tests of the judge. */
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { RestoredRoute } from "../../model/run/restored.ts";
+import type { RestoredRoute } from "../../model/run/route-facts.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { groupOf } from "./group-sketch.ts";
 

@@ -4,7 +4,7 @@
  */
 import { byRanks } from "../../core/by-ranks.ts";
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";

@@ -2,7 +2,7 @@
 
 import { onceFor } from "../../core/once-for.ts";
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { Reading } from "../../model/run/restored.ts";
+import type { Reading } from "../../model/run/route-facts.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
 
 import { RUNS_MAX } from "../../model/run/tolerances.ts";

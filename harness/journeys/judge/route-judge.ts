@@ -1,6 +1,6 @@
 /** Answers the questions of the runner. */
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";

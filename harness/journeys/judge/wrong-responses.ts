@@ -1,7 +1,7 @@
 /** What the clients of a trial were told, where no clean sequence tells them that. */
 
 import type { Told, WEIGHTS } from "../../judge/ledger/harm.ts";
-import type { ReadResponse } from "../../model/run/restored.ts";
+import type { ReadResponse } from "../../model/run/route-facts.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";

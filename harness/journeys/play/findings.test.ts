@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
 import { sequenceTrial } from "../trials/plans/route-plans.ts";

@@ -2,7 +2,7 @@
  * What the trials of one route have shown so far, on any recording. A failure saves the second plays of the trials that
  * show the same. It saves no first play, unless that is slow: each of them may show another defect.
  */
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { TrialFamily, TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";

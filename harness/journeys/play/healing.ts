@@ -1,5 +1,5 @@
 /** Finds a later request of the journey that repairs what a trial has left, as a run of a sweeper does. */
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { sequenceTrial } from "../trials/plans/route-plans.ts";
 import type { Checkpoint } from "./checkpoint.ts";

@@ -3,7 +3,7 @@
  * may only be late. Work that is stored nowhere, or that each known poll has passed over, is lost.
  */
 import { until } from "../../environment/until.ts";
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { baseNameOf, isInRedis } from "../../model/run/writes.ts";
 import type { Checkpoint } from "./checkpoint.ts";

@@ -5,7 +5,7 @@
 
 import { until } from "../../environment/until.ts";
 import type { TrialKind } from "../../model/run/related.ts";
-import type { TrialReview } from "../../model/run/restored.ts";
+import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { Play } from "./play.ts";
 import { POLL_MS_MAX } from "./restorable-target.ts";
 

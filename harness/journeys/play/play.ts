@@ -1,6 +1,6 @@
 /** One trial on a restored checkpoint: its requests, and what has changed since then. */
 import type { RestoredTrial } from "../../model/run/related.ts";
-import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/restored.ts";
+import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../runner/trials/group.ts";

@@ -1,5 +1,5 @@
 /** Experiments on a confirmed failure without a fault. They show a team how likely it is in production. */
-import type { TrialEnd } from "../../model/run/restored.ts";
+import type { TrialEnd } from "../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
 import type { CleanPlays } from "./clean-plays.ts";

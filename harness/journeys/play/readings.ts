@@ -1,6 +1,6 @@
 /** What a response tells its client. The recorded response shows what a success looks like on this route. */
 import { bodyFields } from "../../model/client/request-fields.ts";
-import type { OnceBy, Reading, ReadResponse } from "../../model/run/restored.ts";
+import type { OnceBy, Reading, ReadResponse } from "../../model/run/route-facts.ts";
 import { SAYS_NO } from "../../model/target/english-words.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type Outcome, type Responded, withoutIds } from "../../model/target/operation.ts";

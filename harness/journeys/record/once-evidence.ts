@@ -3,7 +3,7 @@
  * no request, and `routes` in the target file corrects it.
  */
 import { fieldIn } from "../../core/field.ts";
-import type { OnceBy } from "../../model/run/restored.ts";
+import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";

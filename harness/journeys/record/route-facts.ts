@@ -1,6 +1,6 @@
 /** What the judge must know about a recorded request, beside its trials. */
 import { firstCallsIn } from "../../model/run/first-calls.ts";
-import type { RestoredRoute } from "../../model/run/restored.ts";
+import type { RestoredRoute } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";

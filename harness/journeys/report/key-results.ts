@@ -3,12 +3,12 @@ import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { type Finding, weight } from "../../judge/finding.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { uncheckedRoutes } from "../../judge/unchecked-routes.ts";
 import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
 import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
-import { uncheckedRoutes } from "../judge/unchecked-routes.ts";
 
 const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
   uncheckedRoutes(history, findings),

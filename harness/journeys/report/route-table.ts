@@ -3,7 +3,7 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
-import { type RouteGap, repeatOf } from "../../model/run/restored.ts";
+import { type RouteGap, repeatOf } from "../../model/run/route-facts.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";

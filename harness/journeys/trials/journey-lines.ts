@@ -10,7 +10,7 @@ import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { isSentAs, sharedSource } from "../../runner/trace/with-lines.ts";
 import { takeSteps } from "../play/play-steps.ts";
 import { POLL_MS_MAX } from "../play/restorable-target.ts";
-import type { RestoredRun } from "../play/restored-run.ts";
+import type { RestoredRun } from "../play/route-run.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
 
 const LOOK_EVERY_MS = 15;

@@ -2,7 +2,7 @@
 import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
 import type { FixedRequest } from "../play/play.ts";
-import type { RestoredRun } from "../play/restored-run.ts";
+import type { RestoredRun } from "../play/route-run.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import type { Extent } from "./own-trials.ts";
 

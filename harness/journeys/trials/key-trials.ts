@@ -2,7 +2,7 @@
 
 import { onceFor } from "../../core/once-for.ts";
 import type { FixedRequest } from "../play/play.ts";
-import type { RestoredRun } from "../play/restored-run.ts";
+import type { RestoredRun } from "../play/route-run.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
 import { sharesRow } from "./pair-trials.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";

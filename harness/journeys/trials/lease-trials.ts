@@ -1,7 +1,7 @@
 /** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
 
 import { AGES_MS } from "../play/play-end.ts";
-import type { RestoredRun } from "../play/restored-run.ts";
+import type { RestoredRun } from "../play/route-run.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
 import { leasePoints, leaseTrial } from "./plans/lease-plans.ts";

@@ -7,7 +7,7 @@ import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import type { CleanPlay, Start } from "../play/clean-plays.ts";
 import { isInJob } from "../play/findings.ts";
-import type { RestoredRun } from "../play/restored-run.ts";
+import type { RestoredRun } from "../play/route-run.ts";
 import {
   burstTrials,
   earlySuccessTrials,

@@ -1,7 +1,7 @@
 /** How the last request of a trial differs from the one that first used its key. */
 import { olderMemberFacts } from "./older-files.ts";
 import type { RelatedTrial } from "./related.ts";
-import type { RestoredRoute } from "./restored.ts";
+import type { RestoredRoute } from "./route-facts.ts";
 
 export type KeyUse =
   | { readonly by: "payload"; readonly field: string }

@@ -4,7 +4,7 @@
  */
 
 import type { Attempt } from "../target/operation.ts";
-import type { MemberFacts } from "./restored.ts";
+import type { MemberFacts } from "./route-facts.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
 import type { WatchGaps } from "./writes.ts";

@@ -2,7 +2,7 @@
 
 import type { GroupKind } from "../target/related.ts";
 import type { Route } from "./outbound.ts";
-import type { RestoredRoute, TrialEnd } from "./restored.ts";
+import type { RestoredRoute, TrialEnd } from "./route-facts.ts";
 import type { TableRules, WatchGaps } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */

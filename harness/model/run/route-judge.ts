@@ -1,6 +1,6 @@
 /** The questions that the runner may ask the judge about the trials on a checkpoint. */
 import type { RestoredGroup, RestoredTrial } from "./related.ts";
-import type { TrialReview } from "./restored.ts";
+import type { TrialReview } from "./route-facts.ts";
 import type { StateChange } from "./state-changes.ts";
 
 export interface RouteJudge {

@@ -2,7 +2,7 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import type { TrialEnd } from "../../model/run/restored.ts";
+import type { TrialEnd } from "../../model/run/route-facts.ts";
 import { curlOf } from "../failures/curl.ts";
 import { shownAttempt } from "../failures/shown-attempt.ts";
 import type { ReportedViolation } from "../report.ts";

@@ -8,7 +8,7 @@ import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import type { RestoredRun } from "../../play/restored-run.ts";
+import type { RestoredRun } from "../../play/route-run.ts";
 import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
 import { join } from "../journey-route.ts";
 import { effectAlone } from "../key-trials.ts";

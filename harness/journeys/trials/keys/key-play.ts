@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { until } from "../../../environment/until.ts";
 import type { KeySituation } from "../../../model/run/key-checks.ts";
-import type { ReadResponse } from "../../../model/run/restored.ts";
+import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import {
   type Attempt,

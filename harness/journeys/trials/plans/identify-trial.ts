@@ -1,7 +1,7 @@
 /** Gives a trial on a checkpoint its identity. Unlike the words of a plan, these names never change. */
 import { type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
-import type { RestoredRoute } from "../../../model/run/restored.ts";
+import type { RestoredRoute } from "../../../model/run/route-facts.ts";
 import { raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
 import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";

@@ -10,7 +10,7 @@ import type { TrialTools } from "../../../runner/trials/trial.ts";
 import type { Checkpoint } from "../../play/checkpoint.ts";
 import { CleanPlays } from "../../play/clean-plays.ts";
 import type { RestorableTarget } from "../../play/restorable-target.ts";
-import { RestoredRun } from "../../play/restored-run.ts";
+import { RestoredRun } from "../../play/route-run.ts";
 import { findWriters, type Writer } from "../../record/find-writers.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";

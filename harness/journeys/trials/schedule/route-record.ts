@@ -4,7 +4,7 @@ import type { RestoredGroup } from "../../../model/run/related.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { tablesIn } from "../../play/checkpoint.ts";
-import { trialsApart } from "../../play/restored-run.ts";
+import { trialsApart } from "../../play/route-run.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { gapInWords } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";

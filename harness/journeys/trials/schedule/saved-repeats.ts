@@ -1,6 +1,6 @@
 /** Compares what the repeats of a journey do with its snapshot, and leaves the result in the facts of each route. */
 import { grouped } from "../../../core/grouped.ts";
-import { repeatOf } from "../../../model/run/restored.ts";
+import { repeatOf } from "../../../model/run/route-facts.ts";
 import {
   isSafeRepeat,
   type JourneyFile,

@@ -1,10 +1,10 @@
 /** Each keyed route must have its checks, so one that was judged does not stand in for another. */
 
-import { ABOUT_THE_CALLER, explanationOf } from "../../judge/evidence/excuses/explanation.ts";
-import { isKeyRefused, name } from "../../judge/evidence/responses/responses.ts";
-import { extended } from "../../judge/extended.ts";
-import type { History, Recorded } from "../../model/run/history.ts";
-import { checkSafely, type Invariant } from "../../model/run/invariant.ts";
+import type { History, Recorded } from "../model/run/history.ts";
+import { checkSafely, type Invariant } from "../model/run/invariant.ts";
+import { ABOUT_THE_CALLER, explanationOf } from "./evidence/excuses/explanation.ts";
+import { isKeyRefused, name } from "./evidence/responses/responses.ts";
+import { extended } from "./extended.ts";
 
 interface UncheckedRoute {
   readonly route: string;

@@ -1,6 +1,6 @@
 /** Runs the trials of one group on its checkpoints, and confirms each that looks wrong by a second play. */
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { RestoredRoute, TrialEnd, TrialReview } from "../../model/run/restored.ts";
+import type { RestoredRoute, TrialEnd, TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";

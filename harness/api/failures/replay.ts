@@ -3,15 +3,15 @@
  * scenario violates the same invariant again.
  */
 
-import { isWrong } from "../journeys/judge/assessment.ts";
-import { failedTrialOf } from "../journeys/report/failed-trial.ts";
-import type { Judgement } from "../judge/judge.ts";
-import { differsAt, relatedEntriesOf } from "../judge/ledger/related-entries.ts";
-import type { History } from "../model/run/history.ts";
-import type { Result, Violation } from "../model/run/invariant.ts";
-import type { TrialPlan } from "../model/run/trial-plan.ts";
-import type { ReportedViolation } from "./report.ts";
-import { type FailedRoute, routeHeadline } from "./reported-route.ts";
+import { isWrong } from "../../journeys/judge/assessment.ts";
+import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { differsAt, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Result, Violation } from "../../model/run/invariant.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { ReportedViolation } from "../../report/report.ts";
+import { type FailedRoute, routeHeadline } from "../../report/reported-route.ts";
 
 /** What one of these runs says about the violation. */
 export type Repeat =
