@@ -1,6 +1,7 @@
 /** Reads and judges the history of a target, and shows how far it is. */
 
 import { readHistory } from "../history/read-history.ts";
+import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import { withProof } from "../judge/proof/proof.ts";
 import type { Invariant } from "../model/run/invariant.ts";
@@ -11,7 +12,7 @@ export async function judgedFile(
   invariants: readonly Invariant[],
   { computing }: Pick<Progress, "computing">,
 ): Promise<Judgement> {
-  const history = await readHistory(path, (share) => computing?.("reading the history", share));
+  const history = withJourneyJudge(await readHistory(path, (share) => computing?.("reading the history", share)));
   return withProof(
     history,
     judge(history, invariants, (share) => computing?.("judging", share)),

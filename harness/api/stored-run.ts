@@ -4,13 +4,14 @@ import { judgeClient } from "../client/judge/judge-client.ts";
 import { clientReportOf } from "../client/report/make-client-report.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { readAnyHistory } from "../history/read-history.ts";
+import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import { withProof } from "../judge/proof/proof.ts";
-import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
 import { withFit } from "../report/with-fit.ts";
 import type { Progress } from "../runner/progress.ts";
+import { reportOf } from "./reports/run-report.ts";
 
 export interface StoredRun {
   readonly report: Report;
@@ -21,8 +22,9 @@ export interface StoredRun {
 /** The lines are not checked against a schema. There are millions of them, and Idemproof wrote them. */
 export async function storedRun(path: string, { computing }: Pick<Progress, "computing"> = {}): Promise<StoredRun> {
   try {
-    const history = await readAnyHistory(path, (share) => computing?.("reading the history", share));
-    if ("rounds" in history) return { report: clientReportOf(judgeClient(history)), judgement: null };
+    const stored = await readAnyHistory(path, (share) => computing?.("reading the history", share));
+    if ("rounds" in stored) return { report: clientReportOf(judgeClient(stored)), judgement: null };
+    const history = withJourneyJudge(stored);
     const judgement = withProof(
       history,
       judge(history, invariants, (share) => computing?.("judging", share)),

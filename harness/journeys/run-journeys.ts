@@ -1,7 +1,7 @@
 /** Records each journey of the target file, and makes a group of each of its requests that writes. */
 
 import { addAbortListener } from "node:events";
-import type { RestoredGroup } from "../model/run/related.ts";
+import type { RouteGroup } from "../model/run/route-group.ts";
 import { TrialTraces } from "../runner/trace/trial-traces.ts";
 import type { RelatedStep } from "../runner/trials/related/group-run.ts";
 import type { TrialTools } from "../runner/trials/trial.ts";
@@ -32,7 +32,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
   const start = await target.checkpoint();
   const choice = new ChosenRoutes(chosen);
   using keyChecks = new KeyChecks(stage, chosen?.scenarios);
-  const groups: RestoredGroup[] = [];
+  const groups: RouteGroup[] = [];
   const journeys = Object.entries(stage.target.file.journeys ?? {});
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
@@ -49,7 +49,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
         withQuestionedLines(traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey)), route.run),
       );
     let isSaved = false;
-    const save = (own: readonly RestoredGroup[]): void => {
+    const save = (own: readonly RouteGroup[]): void => {
       if (isSaved) return;
       isSaved = true;
       const others = further.groups;

@@ -1,14 +1,15 @@
 /** What only the owner knows about a job: when it comes back after a fault, and whether it may then repeat a call. */
+
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
-import { recoveryQuestions } from "../journeys/judge/recovery-question.ts";
 import { STORE_LOSSES } from "../model/run/fault-nature.ts";
 import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import type { Verdict } from "../model/run/invariant.ts";
 import { dependencyLine, keyOf, type Route, siteOf } from "../model/run/outbound.ts";
-import { isRestored } from "../model/run/related.ts";
+import { routeGroupsIn } from "../model/run/route-group.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
+import { journeyJudgeOf } from "./journey-judge.ts";
 import { callFindings } from "./ledger/call-findings.ts";
 
 export interface JudgedWork {
@@ -39,8 +40,8 @@ const LEASES = [
 ];
 
 export function workQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
-  const routes = history.scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
-  return [...missingWork(history, scenarios), ...recoveryQuestions(routes), ...repeatedCalls(scenarios)];
+  const ofRoutes = journeyJudgeOf(history.scenarios)?.recoveryQuestions(routeGroupsIn(history.scenarios)) ?? [];
+  return [...missingWork(history, scenarios), ...ofRoutes, ...repeatedCalls(scenarios)];
 }
 
 /** With `tables.undecided: inconclusive`, a pass needs their answers. */

@@ -9,12 +9,12 @@ import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
 import { isSameRace, RACES } from "./same-race.ts";
 
-export interface RouteTrial extends ReportedTrial {
+export interface PlayedTrial extends ReportedTrial {
   readonly route: string;
 }
 
 /** What ends wrong in this trial, and what no entry covers. */
-export function unknownIn(trial: RouteTrial, files: readonly KnownFile[]): readonly string[] {
+export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): readonly string[] {
   const { route, name, family, wrong = [] } = trial;
   const entries = files.flatMap(({ failures }) => failures).filter(({ trials }) => trials);
   const ofRoute = entries.filter(({ operation }) => operation === route);
@@ -59,7 +59,7 @@ export function trialFailuresIn({ invariants, routes = [] }: Report): readonly K
 export function triedIn(report: Report, failures: readonly KnownFailure[]): NonNullable<KnownFile["tried"]> {
   const played = playedIn(report);
   const all = [...played, ...played.filter(({ partner }) => partner).map(mirrored)];
-  const mayCover = ({ family }: KnownFailure, trial: RouteTrial): boolean =>
+  const mayCover = ({ family }: KnownFailure, trial: PlayedTrial): boolean =>
     family === trial.family ||
     (family !== undefined && RACES.includes(family) && RACES.indexOf(family) < RACES.indexOf(trial.family));
   const tried: Record<string, string[]> = {};
@@ -69,7 +69,7 @@ export function triedIn(report: Report, failures: readonly KnownFailure[]): NonN
   return tried;
 }
 
-export function playedIn({ routes = [] }: Report): readonly RouteTrial[] {
+export function playedIn({ routes = [] }: Report): readonly PlayedTrial[] {
   return routes.flatMap(({ route, trials = [] }) => trials.map((one) => ({ ...one, route })));
 }
 
@@ -88,13 +88,13 @@ function covers({ wrong, mayVary }: KnownFailure, found: string): boolean {
   return Boolean(wrong?.includes(found) || mayVary?.includes(placeOfWrong(found)));
 }
 
-function wasTried(trial: RouteTrial, files: readonly KnownFile[]): boolean {
+function wasTried(trial: PlayedTrial, files: readonly KnownFile[]): boolean {
   const lists = files.flatMap(({ tried }) => (tried?.[trial.route] ? [tried[trial.route]] : []));
   return lists.length === 0 || lists.some((names) => names?.includes(exactNameOf(trial)));
 }
 
 /** The same race, as its other route has it. */
-function mirrored({ route, partner = route }: RouteTrial): RouteTrial {
+function mirrored({ route, partner = route }: PlayedTrial): PlayedTrial {
   return { ...raceWith(route), route: partner };
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../api/reports/run-report.ts";
 import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts";
 import { reportOnRecord } from "../dev/testing/reports-on-record.ts";
 import { historyOf } from "../history/history-builder.ts";
@@ -6,7 +7,6 @@ import { invariants } from "../judge/invariants/list.ts";
 import { judge } from "../judge/judge.ts";
 import { comparedWith, knownFileOf } from "./known.ts";
 import { knownFileSchema, knownFileText } from "./known-file.ts";
-import { reportOf } from "./make-report.ts";
 import type { Report } from "./report.ts";
 import { knownLines } from "./reporters/failures/known-text.ts";
 

@@ -1,6 +1,5 @@
 /** Makes the finished report from a judgement. */
 
-import { routesIn } from "../journeys/report/route-table.ts";
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
@@ -13,6 +12,7 @@ import type { SkipKind } from "../model/run/skip-kind.ts";
 import { failuresOf, reportedLimits } from "./failures/causes.ts";
 import { foundIn } from "./failures/found.ts";
 import { searchIn, withSequence } from "./fuzz/make-sequence-report.ts";
+import type { JourneyReport } from "./journey-report.ts";
 import type { KnownFile } from "./known-file.ts";
 import { isKnownIn } from "./known-routes.ts";
 import { summaryOf } from "./make-summary.ts";
@@ -24,11 +24,12 @@ import { watchedIn } from "./remarks/make-watched.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
 import { fewNames } from "./reporters/few-names.ts";
+import { routesIn } from "./route-table.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
 /** `known` only keeps the causes of known and of new failures apart. */
-export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Report {
-  const report = withTraces(withoutSummary(judgement, known), judgement.history);
+export function makeReport(judgement: Judgement, journeys: JourneyReport, known?: readonly KnownFile[]): Report {
+  const report = withTraces(withoutSummary(judgement, journeys, known), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
   const endingClaims = endingClaimsText(judgement.history.scenarios);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
@@ -47,14 +48,18 @@ export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Re
       proof: judgement.proof,
     }),
   };
-  return { ...summed, ...routesIn(judgement, summed) };
+  return { ...summed, ...routesIn(judgement, summed, journeys) };
 }
 
-function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | undefined): Report {
+function withoutSummary(
+  judgement: Judgement,
+  journeys: JourneyReport,
+  known: readonly KnownFile[] | undefined,
+): Report {
   const { history } = judgement;
   const { run } = history;
   const findings = judgement.scenarios.flatMap((scenario) => scenario.findings);
-  const { violations: listed, causes } = failuresOf(judgement, known && ((one) => isKnownIn(known, one)));
+  const { violations: listed, causes } = failuresOf(judgement, journeys, known && ((one) => isKnownIn(known, one)));
   const invariants = judgement.invariants.map(
     ({ invariant, level, result: verdict, checked, reasons, violations }) => ({
       id: invariant.id,

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { reportOf } from "../api/reports/run-report.ts";
 import { clientGuide } from "../client/report/client-guide.ts";
 import { strict } from "../contracts/strict.ts";
 import { anyRun } from "../dev/testing/arbitrary-run.ts";
@@ -9,7 +10,6 @@ import { historyOf } from "../history/history-builder.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import type { WatchedTables } from "../model/run/footprint.ts";
-import { reportOf } from "./make-report.ts";
 import { summaryOf } from "./make-summary.ts";
 import { upToDate } from "./older-report.ts";
 import type { Report } from "./report.ts";

@@ -3,7 +3,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import type { Watch } from "../environment/process/supervision.ts";
-import { runJourneys } from "../journeys/run-journeys.ts";
 import type { Scenario, Step } from "../model/run/scenario.ts";
 import { isWorkFault } from "../model/run/work.ts";
 import { FaultRunner } from "./faults/fault-runner.ts";
@@ -137,7 +136,10 @@ class Runner {
         return this.#interleavings(step);
       case "related": {
         const tools = this.#trialTools();
-        if (step.kind === "journey") return runJourneys(step, tools);
+        if (step.kind === "journey") {
+          if (this.#stage.runJourneys === undefined) throw new Error("this stage was opened without journeys");
+          return this.#stage.runJourneys(step, tools);
+        }
         await runGroups(step, tools);
         return step.kind === "inOrder" ? runFlows(step, tools) : undefined;
       }

@@ -35,7 +35,9 @@ export interface Stage extends StageParts {
   readonly skipsRecovery?: true;
   /** Left out if groups are judged only at their end. */
   readonly trialWatch?: TrialWatch;
-  /** Left out by commands that play no trial on a checkpoint. */
+  /** Left out by commands that test no journey. `tools` is a `TrialTools`, whose type cannot be imported here. */
+  runJourneys?(step: Extract<Step, { do: "related" }>, tools: { readonly stage: Stage }): Promise<void>;
+  /** What its trials may ask the judge. */
   readonly routeJudge?: RouteJudge;
   /** Starts one more environment, and stops it after the work. Left out if two environments would share something. */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;

@@ -7,7 +7,7 @@ import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { reportOf } from "../../report/make-report.ts";
+import { reportOf } from "../reports/run-report.ts";
 import { keepFailures, openFailures } from "./open-failures.ts";
 
 test("a run replaces the open failure with its cause, and keeps another cause of the same invariant", async () => {

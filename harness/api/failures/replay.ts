@@ -4,11 +4,13 @@
  */
 
 import { isWrong } from "../../journeys/judge/assessment.ts";
+import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
 import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { differsAt, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
+import { differsAt, type RelatedEntry, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Result, Violation } from "../../model/run/invariant.ts";
+import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { type FailedRoute, routeHeadline } from "../../report/reported-route.ts";
@@ -73,9 +75,11 @@ export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedVio
 /** Has a trial of a group reached its situation, and ended as its clean sequence where the violation did not? */
 export function hasTrialHeld({ history }: Judgement, { words }: TrialPlan, violation: ReportedViolation): boolean {
   const own = history.scenarios.flatMap(relatedEntriesOf).filter(({ trial }) => trial.words === words);
-  return (
-    own.length > 0 && !own.some((entry) => (entry.assessment ? isWrong(entry.assessment) : differsAt(entry, violation)))
-  );
+  const differs = (entry: RelatedEntry): boolean => {
+    const found = isRouteGroup(entry.group) && assessmentsOf(entry.group).get(entry.trial as RouteTrial);
+    return found ? isWrong(found) : differsAt(entry, violation);
+  };
+  return own.length > 0 && !own.some(differs);
 }
 
 export function countOf(repeats: readonly Repeat[], result: Repeat["result"]): number {

@@ -13,9 +13,9 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import { withProof } from "../../judge/proof/proof.ts";
 import { comparedWith } from "../../report/known.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { reportSchema } from "../../report/report.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
+import { reportOf } from "../reports/run-report.ts";
 import { run } from "../run/engine.ts";
 import { loadScenarios } from "../scenarios.ts";
 

@@ -5,6 +5,7 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HistoryBuilder } from "../../history/history-builder.ts";
 import { Journal } from "../../history/journal.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { weight } from "../../judge/finding.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
@@ -115,7 +116,7 @@ export class Trials implements AsyncDisposable {
   }
 
   history(): RunHistory {
-    return withTrialFootprints(this.#run, this.#builder.build());
+    return withTrialFootprints(this.#run, withJourneyJudge(this.#builder.build()));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,4 +1,5 @@
 /** Writes what a run has seen into the snapshots of its journeys: for `init`, and for `--update-routes`. */
+
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { counted } from "../../core/counted.ts";
@@ -7,8 +8,8 @@ import { grouped } from "../../core/grouped.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { rolesIn } from "../../journeys/judge/route-roles.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
+import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type JourneyFile, plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -16,8 +17,8 @@ import { snapshotTextAt } from "../../target-file/route-snapshot.ts";
 import { type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import { shownPath } from "./shown-path.ts";
 
-export function routeGroupsOf({ history }: Judgement): readonly RestoredGroup[] {
-  const all = history.scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
+export function routeGroupsOf({ history }: Judgement): readonly RouteGroup[] {
+  const all = routeGroupsIn(history.scenarios);
   // An inconclusive scenario may have run twice.
   return [...new Map(all.map((one) => [one.name, one])).values()];
 }
@@ -28,7 +29,7 @@ export function routeGroupsOf({ history }: Judgement): readonly RestoredGroup[] 
  */
 export async function saveSnapshots(
   { file, directory }: Target,
-  groups: readonly RestoredGroup[],
+  groups: readonly RouteGroup[],
   extent: "some" | "all" | "only",
 ): Promise<readonly string[]> {
   const lines: string[] = [];
@@ -60,12 +61,12 @@ export async function saveSnapshots(
   return lines;
 }
 
-function logsIn(groups: readonly RestoredGroup[]): readonly string[] {
+function logsIn(groups: readonly RouteGroup[]): readonly string[] {
   return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
 }
 
 /** A route moves to its present name, unless the line with its former name has an answer or shows a regression. */
-function lineOf({ restored }: RestoredGroup, all: readonly RestoredGroup[], journey: JourneyFile): string {
+function lineOf({ restored }: RouteGroup, all: readonly RouteGroup[], journey: JourneyFile): string {
   const { route, formerRoute = route } = restored;
   const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);
   // One former name may stand for several routes, and its line needs all of them.
@@ -74,7 +75,7 @@ function lineOf({ restored }: RestoredGroup, all: readonly RestoredGroup[], jour
   return plainRoute(isFormer ? formerRoute : route);
 }
 
-function seenRouteOf(line: string, ways: readonly [RestoredGroup, ...RestoredGroup[]]): SeenRoute {
+function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {
   const { route } = ways[0].restored;
   const effects = ways.flatMap(({ restored }) => repeatOf(restored)?.effect ?? []);
   return {

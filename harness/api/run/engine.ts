@@ -13,6 +13,7 @@ import { Journal } from "../../history/journal.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../../history/report-directory.ts";
 import { routeJudge } from "../../journeys/judge/route-judge.ts";
 import { TestFailure } from "../../journeys/record/record-test.ts";
+import { runJourneys } from "../../journeys/run-journeys.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
@@ -215,6 +216,7 @@ function stageMaker(target: Target, journal: Journal, secrets: readonly string[]
   const now = (): number => Math.round((performance.now() - began) * 1000);
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
+    runJourneys,
     routeJudge,
   });
 }

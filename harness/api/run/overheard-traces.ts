@@ -1,12 +1,14 @@
 /** Gives the causes of a failed group of related messages their steps, which were only in memory so far. */
+
 import { grouped } from "../../core/grouped.ts";
 import { readHistory } from "../../history/read-history.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import type { Stages } from "../../runner/running-order.ts";
 import { overheardTrace } from "../../runner/trace/overheard.ts";
+import { reportOf } from "../reports/run-report.ts";
 
 export async function withOverheardTraces(
   judgement: Judgement,
@@ -26,5 +28,5 @@ export async function withOverheardTraces(
     if (trace !== undefined) journal.record({ type: "trace", at: now(), scenario, trace });
   }
   await journal.written();
-  return judge(await readHistory(journal.path), invariants);
+  return judge(withJourneyJudge(await readHistory(journal.path)), invariants);
 }

@@ -1,6 +1,7 @@
 /** The history of a run that has not ended. `run` and `explore` judge it to find a failure early. */
 
 import { HistoryBuilder } from "../../history/history-builder.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios } from "../../judge/judge.ts";
 import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
@@ -23,7 +24,7 @@ export class RecordSoFar {
   }
 
   history(): RunHistory {
-    return this.#builder.build();
+    return withJourneyJudge(this.#builder.build());
   }
 
   /** `scenarios`: some of those in `history`. */

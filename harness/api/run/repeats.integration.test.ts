@@ -9,9 +9,9 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import { copies } from "../../plan/attempts.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { remarksOf } from "../../report/reporters/remarks.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
+import { reportOf } from "../reports/run-report.ts";
 import { run } from "./engine.ts";
 
 const plan = { operation: "one", endpoint: "create", caller: "alice" };

@@ -5,10 +5,10 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { isJourneyRun } from "../../report/parts/report-parts.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";
 import { version } from "../package.ts";
+import { reportOf } from "../reports/run-report.ts";
 import { type FinishedRun, finish, type PartObserver } from "../run/finished-run.ts";
 
 interface Idle {

@@ -1,9 +1,11 @@
 /** The run behind one column of a matrix: a new one, or the one that its folder holds. */
+
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { version } from "../../api/package.ts";
 import { Failure } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import { withProof } from "../../judge/proof/proof.ts";
@@ -41,6 +43,7 @@ async function storedRun({ target, path }: NamedTarget, options: MatrixRunOption
     [{ kind: "file", path }, size, options.timeoutMs, new Set(options.scenarios.map(({ id }) => id))],
   );
   if (!isSame || !isDescribedAsIn(replaySettings, target)) return null;
-  const judgement = withProof(history, judge(history, invariants));
+  const recorded = withJourneyJudge(history);
+  const judgement = withProof(recorded, judge(recorded, invariants));
   return judgement.result === "inconclusive" ? null : judgement;
 }

@@ -3,6 +3,7 @@
 import { join, resolve } from "node:path";
 import { Command } from "commander";
 import { version } from "../../api/package.ts";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { writeReportFiles } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import type { EnvironmentChoices } from "../../api/run/backends.ts";
@@ -13,7 +14,6 @@ import { Failure } from "../../core/fail.ts";
 import { emptyOf, ReportDirectory } from "../../history/report-directory.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { type Column, matrixOf } from "../../report/matrix/matrix.ts";
 import { columnOf } from "../../report/matrix/matrix-column.ts";
 import { matrixMarkdown } from "../../report/reporters/matrix/matrix-markdown.ts";

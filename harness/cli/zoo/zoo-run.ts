@@ -1,12 +1,12 @@
 /** One run of one target of the zoo, and what it violated. */
 
+import { reportOf } from "../../api/reports/run-report.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import type { EnvironmentChoices } from "../../api/run/backends.ts";
 import { type SizeOptions, sizeOf } from "../../api/run/run-size.ts";
 import type { ZooTarget } from "../../api/target/targets.ts";
 import { Failure } from "../../core/fail.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import { reportOf } from "../../report/make-report.ts";
 import type { NotRun, ZooResult } from "../../report/matrix/kill-matrix.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { namedFuzz, namedRun } from "../named-run.ts";

@@ -5,6 +5,19 @@ import { expect, onTestFinished, test } from "vitest";
 import { PROJECT, runProcess } from "../testing/command.ts";
 
 const UNSHIPPED = ["dev"];
+const TOP = ["cli", "init", "api"];
+const FEATURES = ["bench", "load", "recordings", "journeys", "client"];
+/** Several have a part with the name of a shared folder, which a pattern may let through. */
+const FEATURE_FILES = [
+  "bench/report/bench-report.ts",
+  "load/report/load-report.ts",
+  "recordings/recorded.ts",
+  "journeys/run-journeys.ts",
+  "journeys/judge/policy.ts",
+  "journeys/report/route-table.ts",
+  "journeys/trials/phases.ts",
+  "client/judge/judge-client.ts",
+];
 
 /** Folders, each with something that it must not import. */
 const FORBIDDEN = [
@@ -33,6 +46,14 @@ const FORBIDDEN = [
   ["harness/load", "./sender/llhttp.ts"],
   ["harness/history", "./attempts/attempt-row.ts"],
   ["harness/report/reporters/html", "../../../judge/judge.ts"],
+  ["harness/journeys/play", "../judge/policy.ts"],
+  ["harness/journeys/trials", "../../judge/judge.ts"],
+  ["harness/journeys/trials/plans", "node:timers/promises"],
+  ["harness/journeys/judge", "node:fs"],
+  ["harness/journeys/judge", "../play/play.ts"],
+  ["harness/journeys/report", "../play/play.ts"],
+  ["harness/client/judge", "node:fs"],
+  ["harness/load", "../bench/report/bench-report.ts"],
   ["harness/a-folder-without-a-rule", "../../environment/environment.ts"],
 ] as const;
 
@@ -42,11 +63,15 @@ test("the check refuses a forbidden import in every folder, and names the rule",
   for (const name of ["biome.json", ".gitignore", "harness/import-rules.json"]) {
     await cp(join(PROJECT, name), join(directory, name));
   }
-  const everyFolder = (await readdir(join(PROJECT, "harness"), { withFileTypes: true }))
-    .filter((entry) => entry.isDirectory() && !UNSHIPPED.includes(entry.name))
-    .map(({ name }) => [`harness/${name}`, "../dev/testing/command.ts"] as const);
+  const folders = (await readdir(join(PROJECT, "harness"), { withFileTypes: true })).flatMap((entry) =>
+    entry.isDirectory() && !UNSHIPPED.includes(entry.name) ? entry.name : [],
+  );
+  const everyFolder = folders.map((name) => [`harness/${name}`, "../dev/testing/command.ts"] as const);
+  const sharedToFeature = folders
+    .filter((name) => ![...TOP, ...FEATURES].includes(name))
+    .flatMap((name) => FEATURE_FILES.map((file) => [`harness/${name}`, `../${file}`] as const));
   const files = await Promise.all(
-    [...FORBIDDEN, ...everyFolder].map(async ([folder, imported], number) => {
+    [...FORBIDDEN, ...everyFolder, ...sharedToFeature].map(async ([folder, imported], number) => {
       const file = `${folder}/wrong-${number}.ts`;
       await mkdir(dirname(join(directory, file)), { recursive: true });
       await writeFile(join(directory, file), `export { thing } from "${imported}";\n`);

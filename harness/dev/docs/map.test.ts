@@ -20,14 +20,13 @@ test("no folder imports one that stands above it in the map", () => {
     // The command of a feature belongs to the command line.
     return layers.indexOf(part === "command" ? "cli" : folder);
   };
-  const isPending = (one: string): boolean => /^(judge|report|runner)\/.*: .*\/journeys\//.test(one);
   const upward = readdirSync(HARNESS, { recursive: true, encoding: "utf8" })
     .filter((path) => /(?<!\.test)\.tsx?$/.test(path) && !path.startsWith(`dev${sep}`))
     .flatMap((path) => {
       const imports = readFileSync(join(HARNESS, path), "utf8").match(/(?<=(from |import[ (]\s*)")\.\.\/[^"]+/g) ?? [];
       return imports.filter((one) => rankOf(join(dirname(path), one)) < rankOf(path)).map((one) => `${path}: ${one}`);
     });
-  expect(upward.filter((one) => !isPending(one))).toEqual([]);
+  expect(upward).toEqual([]);
 });
 
 test("no source file stands directly in the harness", () => {

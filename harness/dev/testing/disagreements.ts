@@ -3,13 +3,13 @@
  * stories. It takes the violations from the judgement, and not from the summary that the views share.
  */
 
+import { reportOf } from "../../api/reports/run-report.ts";
 import { clientGuide } from "../../client/report/client-guide.ts";
 import { strict } from "../../contracts/strict.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { columnOf } from "../../report/matrix/matrix-column.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";

@@ -1,16 +1,17 @@
 /** Builds the report of a journey for tests. A clean request of each route inserts one row into its table. */
 
+import { reportOf } from "../../api/reports/run-report.ts";
 import { historyOf } from "../../history/history-builder.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
-import type { RestoredRoute, TrialEnd } from "../../model/run/route-facts.ts";
+import type { RouteFacts, TrialEnd } from "../../model/run/route-facts.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { KnownFile } from "../../report/known-file.ts";
-import { reportOf } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";
 import { answer, HistorySketch, SCENARIO } from "./history-builder.ts";
@@ -18,7 +19,7 @@ import { answer, HistorySketch, SCENARIO } from "./history-builder.ts";
 /** By the first request or the second one. Each statement commits by itself, unless it names a transaction. */
 export type StatementSketch = readonly [request: 0 | 1, text: string, more?: Partial<TracedStatement>];
 
-export interface RouteSketch extends Partial<RestoredRoute> {
+export interface RouteSketch extends Partial<RouteFacts> {
   readonly route: string;
   readonly table?: string;
   /** What its one trial leaves, and what its two requests get. */
@@ -58,10 +59,10 @@ export function reportOfRoutes(
           ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"], untested } }
           : event,
     );
-  return reportOf(judge(historyOf(events.toSpliced(-2, 0, ...groups)), invariants), known);
+  return reportOf(judge(withJourneyJudge(historyOf(events.toSpliced(-2, 0, ...groups))), invariants), known);
 }
 
-function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
+function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
   const {
     table = "orders",
     rows = 1,

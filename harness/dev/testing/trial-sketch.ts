@@ -1,6 +1,7 @@
 /** Builds the group of one route, `A`, for tests of the judge. */
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { RestoredRoute } from "../../model/run/route-facts.ts";
+
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { groupOf } from "./group-sketch.ts";
 
@@ -20,9 +21,9 @@ export const REFUSES = { repeat: { effect: "refused", status: 409 } } as const;
 export function played(
   told: string,
   changes: readonly StateChange[],
-  more: Partial<RestoredTrial> = {},
+  more: Partial<RouteTrial> = {},
   end = {},
-): RestoredTrial {
+): RouteTrial {
   const responses = (told.match(/\w+/g) ?? []).map((one) => {
     const status = Number(one.slice(1));
     return {
@@ -47,9 +48,9 @@ export function played(
 
 export function group(
   clean: Record<string, readonly StateChange[]>,
-  facts: Partial<RestoredRoute> = {},
-  trials: RestoredTrial[] = [],
-): RestoredGroup {
+  facts: Partial<RouteFacts> = {},
+  trials: RouteTrial[] = [],
+): RouteGroup {
   return {
     ...groupOf({ name: "A", kind: "journey", measures: {}, members: ["A"] }, []),
     restored: {

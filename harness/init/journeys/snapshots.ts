@@ -5,7 +5,7 @@ import { loadScenarios } from "../../api/scenarios.ts";
 import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { Failure } from "../../core/fail.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { ScenarioWatch } from "../../runner/running-order.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
@@ -52,7 +52,7 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
   }
 }
 
-function notesOf(group: RestoredGroup): readonly string[] {
+function notesOf(group: RouteGroup): readonly string[] {
   const { route, repeat, onceBy, answer, notTested } = group.restored;
   if (repeat === undefined) return answer === "untested" ? [] : [`${route} was not saved: ${notTested}`];
   if (repeat.effect === "runs-again" && group.name in onceBy)

@@ -1,9 +1,9 @@
 /** Adds to a proposal what a short run found: what an operation writes, what its retry repeats, and what is undecided. */
 
+import { reportOf } from "../../api/reports/run-report.ts";
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { reportOf } from "../../report/make-report.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 
 /** A failure says why there was no run. */

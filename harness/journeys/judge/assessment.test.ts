@@ -1,7 +1,7 @@
 /** These groups have no evidence, as those of older histories. policy.test.ts has the rules that need some. */
 import { describe, expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { reviewTrial } from "./route-judge.ts";
@@ -167,7 +167,7 @@ test("a clean play that has outlasted its keys explains a trial with a fault, an
 });
 
 describe("the exceptions that a verdict needs", () => {
-  const withRules = (route: RestoredGroup, rules: object) => ({ ...route, rules: { ...route.rules, ...rules } });
+  const withRules = (route: RouteGroup, rules: object) => ({ ...route, rules: { ...route.rules, ...rules } });
 
   test("`tables.sometimes` allows a missing row, and no second one", () => {
     const route = withRules(group({ A201: [order(), item()] }, KEYED), { sometimes: ["items"] });

@@ -3,8 +3,8 @@
  * apply it: differences.ts, violation.ts, roles/roles.ts, and policy.ts.
  */
 import { byRanks } from "../../core/by-ranks.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
@@ -16,9 +16,9 @@ export interface WeighedDifference extends Weight {
 
 export interface Assessment {
   /** The nearest clean trial. */
-  readonly clean: RestoredTrial;
+  readonly clean: RouteTrial;
   /** The state that has these differences. It is the last one, unless the final repeat has repaired something. */
-  readonly changes: RestoredTrial["end"]["changes"];
+  readonly changes: RouteTrial["end"]["changes"];
   readonly differences: readonly WeighedDifference[];
   readonly response: WrongResponse | null;
 }
@@ -26,7 +26,7 @@ export interface Assessment {
 const LEVELS = ["failure", "question", "note"] as const;
 
 /** Undefined: none of its clean sequences was played. */
-export function assess(group: RestoredGroup, trial: RestoredTrial): Assessment | undefined {
+export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
   const { beforeRepeat } = trial.end;
   const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
   if (last === undefined || beforeRepeat === undefined) return last;

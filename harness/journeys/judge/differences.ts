@@ -1,14 +1,10 @@
 /** Step 1 of the judge: where the state of a trial differs from that of one clean play. */
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, isNumeric, type StateDifference, type Varying } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
 
 /** Without what `tables.ignore` names. */
-export function differencesFrom(
-  group: RestoredGroup,
-  trial: RestoredTrial,
-  clean: RestoredTrial,
-): readonly StateDifference[] {
+export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: RouteTrial): readonly StateDifference[] {
   const { changes, isInJob, isSecondPlay } = trial.end;
   const { beforeJobs } = clean.end;
   const varying = varyingIn(group, trial);
@@ -18,7 +14,7 @@ export function differencesFrom(
 }
 
 /** What another route makes vary is masked only in the trials that have a request of that route. */
-export function varyingIn({ restored }: RestoredGroup, { sent }: RestoredTrial): Varying {
+export function varyingIn({ restored }: RouteGroup, { sent }: RouteTrial): Varying {
   const routes = sent.map((member) => restored.requests?.[member]?.route ?? "");
   return Object.assign({}, restored.varying, ...routes.map((route) => restored.varyingWith?.[route]));
 }

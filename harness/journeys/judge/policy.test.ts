@@ -4,9 +4,9 @@ import { describe, expect, test } from "vitest";
 import { PROJECT } from "../../dev/testing/command.ts";
 import { NAMINGS, renamer } from "../../dev/testing/other-names.ts";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import type { RoleEvidence } from "../../model/run/role-evidence.ts";
-import type { RestoredRoute } from "../../model/run/route-facts.ts";
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { assess, levelOf } from "./assessment.ts";
 import { routeQuestions } from "./repeat-question.ts";
@@ -24,19 +24,19 @@ const REPEATED = { repeat: { member: "A", status: 201, reading: "success" } };
 const order = () => row("orders", { total: "30" });
 const state = () => set("state", "open", "done", "bookings");
 
-function route(once: Changes, facts: Partial<RestoredRoute>, twice = once, trials: RestoredTrial[] = []) {
+function route(once: Changes, facts: Partial<RouteFacts>, twice = once, trials: RouteTrial[] = []) {
   return group({ A201: once, "A201 A201": twice }, { ...seen(), ...facts }, trials);
 }
 
 /** Such as `note log`. */
-function ruling(judged: RestoredGroup, trial: RestoredTrial): string {
+function ruling(judged: RouteGroup, trial: RouteTrial): string {
   const found = assess(judged, trial);
   const level = found && levelOf(found);
   return [level, ...new Set(found?.differences.flatMap((one) => (one.level === level ? one.rule : [])))].join(" ");
 }
 
 describe("no name of a table or column lets a defect pass", () => {
-  type Defect = (table: string, column: string) => [once: Changes, trial: RestoredTrial, twice?: Changes];
+  type Defect = (table: string, column: string) => [once: Changes, trial: RouteTrial, twice?: Changes];
   const race = (changes: Changes) => played("A201 A201", changes, {}, REPEATED);
   const ofPromise: Record<string, Defect> = {
     "a second plain row": (table) => [[state(), row(table)], race([state(), row(table), row(table)])],
@@ -113,7 +113,7 @@ test("a quantity fails in a table or column that is named like a record", () => 
 });
 
 describe("a swallowed insert", () => {
-  const lost = (table: string, facts: Partial<RestoredRoute>, cells = {}) =>
+  const lost = (table: string, facts: Partial<RouteFacts>, cells = {}) =>
     ruling(route([state(), row(table, cells)], { ...REFUSES, ...facts }), played("A201", [state()], FAULT));
 
   test("is a note only in a log that the snapshot lists, or that init would list", () => {
@@ -201,7 +201,7 @@ test("what another route makes vary is masked only beside that route", () => {
 });
 
 describe("a repeat that runs again", () => {
-  const asks = (again: StateChange, facts: Partial<RestoredRoute> = {}) =>
+  const asks = (again: StateChange, facts: Partial<RouteFacts> = {}) =>
     routeQuestions(route([again], facts, [again, { ...again }])).map(({ message }) => message);
 
   test("is a question if it inserts an amount, under any name", () => {

@@ -1,17 +1,17 @@
 /** Work that is stored and unfinished may come back later than a trial has looked. Only the owner knows how much later. */
 import type { Question } from "../../model/run/footprint.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isWrong } from "./assessment.ts";
 import { assessmentsOf } from "./route-tallies.ts";
 
 /** Such as `after POST /orders with a kill, the work stays unfinished in jobs`. */
-export function unfinishedWorkOf(group: RestoredGroup): string | undefined {
+export function unfinishedWorkOf(group: RouteGroup): string | undefined {
   const [trial] = [...assessmentsOf(group)].find(([{ end }, found]) => end.storedIn && isWrong(found)) ?? [];
   return trial && `after ${trial.words}, the work stays unfinished in ${trial.end.storedIn}`;
 }
 
 /** One answer covers all routes. */
-export function recoveryQuestions(groups: readonly RestoredGroup[]): readonly Question[] {
+export function recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const [first] = groups.flatMap((group) => unfinishedWorkOf(group) ?? []);
   if (first === undefined) return [];
   const choices = [

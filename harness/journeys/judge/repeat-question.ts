@@ -1,7 +1,7 @@
 /** No experiment knows whether a second request is meant to move money again, so the owner is asked once. */
 import { sourceText } from "../../core/source-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
 import { isListedIn } from "./differences.ts";
@@ -12,7 +12,7 @@ import { amountIn, byHarm } from "./roles/rank.ts";
 import { isRecord, promisesOnce } from "./roles/roles.ts";
 import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
 
-export function questionedRepeat(group: RestoredGroup): StateDifference | undefined {
+export function questionedRepeat(group: RouteGroup): StateDifference | undefined {
   const { restored, rules } = group;
   if (!isUnanswered(group)) return undefined;
   if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
@@ -27,7 +27,7 @@ export function questionedRepeat(group: RestoredGroup): StateDifference | undefi
   );
 }
 
-export function routeQuestions(group: RestoredGroup): readonly Question[] {
+export function routeQuestions(group: RouteGroup): readonly Question[] {
   const [{ restored }, again] = [group, questionedRepeat(group)];
   if (again === undefined) return [];
   const choices = [
@@ -45,7 +45,7 @@ export function routeQuestions(group: RestoredGroup): readonly Question[] {
 }
 
 /** Many routes may make one such call. Their questions have its name, so they become one. */
-export function callQuestions(group: RestoredGroup): readonly Question[] {
+export function callQuestions(group: RouteGroup): readonly Question[] {
   return (isUnanswered(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
     const doubt = doubtAboutCall(group, one);
     if (doubt === undefined || isListedIn(group.rules.ignore, one)) return [];
@@ -54,6 +54,6 @@ export function callQuestions(group: RestoredGroup): readonly Question[] {
   });
 }
 
-function isUnanswered(group: RestoredGroup): boolean {
+function isUnanswered(group: RouteGroup): boolean {
   return group.restored.repeat?.effect === "runs-again" && !promisesOnce(group) && !group.restored.answer;
 }

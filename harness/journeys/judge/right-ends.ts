@@ -1,15 +1,15 @@
 /** The clean sequences that explain what the clients of a trial were told. One of them must explain its whole state. */
 
 import { onceFor } from "../../core/once-for.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import type { Reading } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
 
 import { RUNS_MAX } from "../../model/run/tolerances.ts";
 
 type Sequence = readonly string[];
 
-export function sequencesFor(group: RestoredGroup, trial: RestoredTrial): readonly Sequence[] {
+export function sequencesFor(group: RouteGroup, trial: RouteTrial): readonly Sequence[] {
   if (trial.end.expects) return trial.end.expects;
   return membersOf(trial).reduce<readonly Sequence[]>(
     (sequences, member) => {
@@ -24,10 +24,10 @@ export function sequencesFor(group: RestoredGroup, trial: RestoredTrial): readon
 }
 
 /** The clean trials that played those sequences. */
-export function playsFor(group: RestoredGroup, trial: RestoredTrial): readonly RestoredTrial[] {
+export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTrial[] {
   const wanted = new Set(sequencesFor(group, trial).map((one) => JSON.stringify(one)));
   const hasWaited = trial.end.agedMs !== undefined || trial.end.isSecondPlay;
-  const isInTime = ({ agedMs, hasOutlastedKeys }: RestoredTrial["end"]): boolean =>
+  const isInTime = ({ agedMs, hasOutlastedKeys }: RouteTrial["end"]): boolean =>
     (hasWaited || !agedMs) && (!hasOutlastedKeys || trial.fault !== undefined);
   return group.trials.filter(
     ({ kind, story, sent, end }) =>
@@ -36,7 +36,7 @@ export function playsFor(group: RestoredGroup, trial: RestoredTrial): readonly R
 }
 
 /** The clean trial accepts each request that got a success, and none that got only refusals. */
-export function explainsResponses(group: RestoredGroup, trial: RestoredTrial, clean: RestoredTrial): boolean {
+export function explainsResponses(group: RouteGroup, trial: RouteTrial, clean: RouteTrial): boolean {
   if (trial.end.expects) return true;
   return membersOf(trial).every((member) => {
     const accepted = countOf(clean, member, ["success"]);
@@ -46,12 +46,12 @@ export function explainsResponses(group: RestoredGroup, trial: RestoredTrial, cl
   });
 }
 
-export function countOf({ end }: RestoredTrial, member: string, readings: readonly Reading[]): number {
+export function countOf({ end }: RouteTrial, member: string, readings: readonly Reading[]): number {
   return end.responses.filter((one) => one.member === member && readings.includes(one.reading)).length;
 }
 
 /** The first clean trial of a sequence. Without a story: on the checkpoint of the recorded request. */
-export function cleanOf({ trials }: RestoredGroup, sequence: Sequence, inStory?: string): RestoredTrial | undefined {
+export function cleanOf({ trials }: RouteGroup, sequence: Sequence, inStory?: string): RouteTrial | undefined {
   const wanted = JSON.stringify(sequence);
   return trials.find(
     ({ kind, story, sent }) => kind === "clean" && story === inStory && JSON.stringify(sent) === wanted,
@@ -59,32 +59,32 @@ export function cleanOf({ trials }: RestoredGroup, sequence: Sequence, inStory?:
 }
 
 /** The changes of one clean request. */
-export function writesOnce(group: RestoredGroup): readonly StateChange[] {
+export function writesOnce(group: RouteGroup): readonly StateChange[] {
   return cleanOf(group, [group.name])?.end.changes ?? [];
 }
 
 /** The same, with a changed row divided into its cells. */
-export function writesOfRequest(group: RestoredGroup): readonly StateDifference[] {
+export function writesOfRequest(group: RouteGroup): readonly StateDifference[] {
   return differencesBetween(writesOnce(group), [], group.restored.varying);
 }
 
 /** What a second clean request adds to the first. Empty if the two were not played. */
-export const writesOfRepeat = onceFor((group: RestoredGroup): readonly StateDifference[] => {
+export const writesOfRepeat = onceFor((group: RouteGroup): readonly StateDifference[] => {
   const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
   return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.restored.varying) : [];
 });
 
 /** A repeat writes there, although it leaves out other writes of the first request. */
-export function isOfEachTry(group: RestoredGroup, place: string): boolean {
+export function isOfEachTry(group: RouteGroup, place: string): boolean {
   const places = new Set(writesOfRepeat(group).map(({ change }) => change.place));
   return places.has(place) && writesOnce(group).some((one) => !places.has(one.place));
 }
 
-function membersOf({ end }: RestoredTrial): Sequence {
+function membersOf({ end }: RouteTrial): Sequence {
   return [...new Set(end.responses.map(({ member }) => member))];
 }
 
-function mustRun({ name, restored }: RestoredGroup, trial: RestoredTrial, member: string): number {
+function mustRun({ name, restored }: RouteGroup, trial: RouteTrial, member: string): number {
   const runsAgain = member === name && !(member in restored.onceBy) && restored.repeat?.effect === "runs-again";
   return Math.min(countOf(trial, member, ["success"]), runsAgain ? RUNS_MAX : 1);
 }

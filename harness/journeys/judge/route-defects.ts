@@ -1,7 +1,7 @@
 /** Plants a defect into a trial of a route that ended right. A tick needs one that would have failed. */
 import { grouped } from "../../core/grouped.ts";
 import { type Defect, FACTORS, type Place } from "../../judge/proof/place.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { assess, isWrong, levelOf } from "./assessment.ts";
 import { writesOfRequest } from "./right-ends.ts";
@@ -12,7 +12,7 @@ import { assessmentsOf } from "./route-tallies.ts";
 const CONTROLS = ["second", "missing"] as const;
 
 /** A second or a missing write at one of its places would have failed the route. */
-export function isProved(group: RestoredGroup): boolean {
+export function isProved(group: RouteGroup): boolean {
   const [victim] = victimsIn(group);
   const fails = (write: StateDifference) =>
     victim !== undefined && CONTROLS.some((defect) => reactionTo(group, victim, write, defect) === "fails");
@@ -20,7 +20,7 @@ export function isProved(group: RestoredGroup): boolean {
 }
 
 /** Undefined: the defect does not fit the write, or is at most a note. */
-export function reactionTo(group: RestoredGroup, victim: RestoredTrial, write: StateDifference, defect: Defect) {
+export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDifference, defect: Defect) {
   const trial = planted(group, victim, write, defect);
   const found = trial && assess(group, trial);
   const level = found && levelOf(found);
@@ -28,7 +28,7 @@ export function reactionTo(group: RestoredGroup, victim: RestoredTrial, write: S
 }
 
 /** The defects at this write that a snapshot of an earlier release still lets pass, each with its reason. */
-export function notedDefects(group: RestoredGroup, victim: RestoredTrial, write: StateDifference): Place["excuses"] {
+export function notedDefects(group: RouteGroup, victim: RouteTrial, write: StateDifference): Place["excuses"] {
   const entries = CONTROLS.flatMap((defect) => {
     const trial = planted(group, victim, write, defect);
     const noted = trial && assess(group, trial)?.differences.find(({ rule }) => rule === "older-snapshot");
@@ -39,12 +39,12 @@ export function notedDefects(group: RestoredGroup, victim: RestoredTrial, write:
 }
 
 /** One write of a clean request for each table or column. */
-export function writesBySite(group: RestoredGroup): readonly StateDifference[] {
+export function writesBySite(group: RouteGroup): readonly StateDifference[] {
   return [...grouped(writesOfRequest(group), siteOfDifference).values()].map(([first]) => first);
 }
 
 /** The races of the request with itself that ended right, each with its changes after its jobs. */
-export function victimsIn(group: RestoredGroup): readonly RestoredTrial[] {
+export function victimsIn(group: RouteGroup): readonly RouteTrial[] {
   return [...assessmentsOf(group)].flatMap(([trial, found]) => {
     const readings = trial.end.responses.map(({ reading }) => reading);
     const isOwnRace = !trial.fault && !trial.story && readings.length > 1 && new Set(trial.sent).size === 1;
@@ -56,16 +56,16 @@ export function victimsIn(group: RestoredGroup): readonly RestoredTrial[] {
 
 /** Undefined: there is no such defect at this write. */
 export function planted(
-  group: RestoredGroup,
-  victim: RestoredTrial,
+  group: RouteGroup,
+  victim: RouteTrial,
   write: StateDifference,
   defect: Defect,
-): RestoredTrial | undefined {
+): RouteTrial | undefined {
   const changes = withDefect(group, victim.end.changes, write, defect);
   return changes && { ...victim, end: { ...victim.end, changes, isSecondPlay: true } };
 }
 
-function withDefect(group: RestoredGroup, changes: readonly StateChange[], write: StateDifference, defect: Defect) {
+function withDefect(group: RouteGroup, changes: readonly StateChange[], write: StateDifference, defect: Defect) {
   const { kind, place, row } = write.change;
   const index = changes.findIndex((one) => one.kind === kind && one.place === place && one.row === row);
   const change = changes[index];

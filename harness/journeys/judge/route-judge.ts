@@ -1,6 +1,7 @@
 /** Answers the questions of the runner. */
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+
 import type { TrialReview } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";
@@ -22,7 +23,7 @@ export const routeJudge: RouteJudge = {
   questionedChange: (group) => questionedRepeat(group)?.change,
 };
 
-export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialReview {
+export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
   const sequences = sequencesFor(group, trial);
   const found = assess(group, trial);
   if (found === undefined) {
@@ -54,13 +55,13 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
 }
 
 /** A write that is only in question gets that question from the trial of the repeat. */
-function runsAgain(group: RestoredGroup, twice: RestoredTrial): boolean {
+function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
   const found = besideOneRequest(group, twice);
   return found !== undefined && levelOf(found) === "failure";
 }
 
 /** A copy of the request in a log or beside its key is no other effect. */
-function hasOtherEffect(group: RestoredGroup, play: RestoredTrial): boolean {
+function hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean {
   const { holdsKey = [] } = group.restored.evidence ?? {};
   return (besideOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
     const isRecord = holdsKey.includes(change.place) || isOfEachTry(group, change.place);
@@ -69,7 +70,7 @@ function hasOtherEffect(group: RestoredGroup, play: RestoredTrial): boolean {
   });
 }
 
-function recordsOf(group: RestoredGroup): readonly string[] {
+function recordsOf(group: RouteGroup): readonly string[] {
   const effects = writesOfRequest(group).filter(
     (write) => !isListedIn(group.rules.ignore, write) && (isCounted(group, write) || !roleOf(group, write)),
   );
@@ -77,7 +78,7 @@ function recordsOf(group: RestoredGroup): readonly string[] {
   return [...places].filter((place) => effects.every(({ change }) => change.place !== place));
 }
 
-function besideOneRequest(group: RestoredGroup, play: RestoredTrial): Assessment | undefined {
+function besideOneRequest(group: RouteGroup, play: RouteTrial): Assessment | undefined {
   const clean = cleanOf(group, [group.name]);
   return clean && weighed(compared(group, play, clean, true));
 }

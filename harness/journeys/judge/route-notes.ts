@@ -2,7 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
 import { isListedIn, isSurplus } from "./differences.ts";
@@ -15,7 +15,7 @@ import { assessmentsOf, countedTrials, routeLineOf } from "./route-tallies.ts";
 const UNFINISHED = "the run ended before its last trial. The line of each route says which trials it has had";
 
 /** Why the route cannot pass. */
-export function routeObstacles(group: RestoredGroup): readonly string[] {
+export function routeObstacles(group: RouteGroup): readonly string[] {
   const { name, obstacles, restored } = group;
   const accept = `To accept that, add \`${routeLineOf(group, "untested")}\``;
   const isOpen = restored.notTested !== undefined && restored.answer !== "untested";
@@ -32,7 +32,7 @@ export function routeObstacles(group: RestoredGroup): readonly string[] {
   ];
 }
 
-export function routeFootprints(group: RestoredGroup): WatchedTables["footprints"] {
+export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] {
   const all = writesOfRequest(group);
   return all.map((one) => ({
     operation: group.name,
@@ -43,7 +43,7 @@ export function routeFootprints(group: RestoredGroup): WatchedTables["footprints
 }
 
 /** The tables in which a repeat adds a row, although it counts as changing nothing. */
-export function recordsOfRepeat(group: RestoredGroup): readonly string[] {
+export function recordsOfRepeat(group: RouteGroup): readonly string[] {
   const { restored, rules } = group;
   if (restored.repeat?.effect !== "changes-nothing") return [];
   const added = writesOfRepeat(group)
@@ -53,7 +53,7 @@ export function recordsOfRepeat(group: RestoredGroup): readonly string[] {
 }
 
 /** Differences that fail nothing, each with its reason. */
-export function routeNotes(group: RestoredGroup): Record<"notes" | "serverErrors", string[]> {
+export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", string[]> {
   const all = [...assessmentsOf(group)].flatMap(([{ words }, found]) => {
     if (isWrong(found)) return [];
     const { differences, response } = found;
@@ -76,14 +76,14 @@ export function routeNotes(group: RestoredGroup): Record<"notes" | "serverErrors
   };
 }
 
-function unsaved({ restored: { isUnsaved, route } }: RestoredGroup): readonly string[] {
+function unsaved({ restored: { isUnsaved, route } }: RouteGroup): readonly string[] {
   return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
 }
 
 /** Not every client retries. One with a key does, so there only deleted rows count. */
-function halfDone(group: RestoredGroup): readonly string[] {
+function halfDone(group: RouteGroup): readonly string[] {
   const kinds = group.name in group.restored.onceBy ? ["delete"] : ["delete", "update"];
-  const rowsIn = (changes: RestoredGroup["trials"][number]["end"]["changes"] = []): number =>
+  const rowsIn = (changes: RouteGroup["trials"][number]["end"]["changes"] = []): number =>
     changes.filter(({ kind, place }) => kinds.includes(kind) && (kind === "delete" || !isInbox(group, place))).length;
   const { changes, beforeJobs = changes } = cleanOf(group, [group.name])?.end ?? {};
   const due = rowsIn(beforeJobs);
@@ -96,7 +96,7 @@ function halfDone(group: RestoredGroup): readonly string[] {
   ];
 }
 
-function unconfirmed(group: RestoredGroup): readonly string[] {
+function unconfirmed(group: RouteGroup): readonly string[] {
   const wrong = [...assessmentsOf(group)].filter(([, found]) => isWrong(found));
   if (wrong.some(([{ end }]) => end.isSecondPlay) || countedTrials(group).some(([, found]) => isWrong(found)))
     return [];

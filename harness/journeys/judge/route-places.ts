@@ -3,7 +3,7 @@
 import { extended } from "../../judge/extended.ts";
 import { allExcused, type Place } from "../../judge/proof/place.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { isRestored, type RestoredGroup, type RestoredTrial } from "../../model/run/related.ts";
+import { isRouteGroup, type RouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
 import { isOfEachTry } from "./right-ends.ts";
@@ -21,7 +21,7 @@ const OF_ROLES: Readonly<Record<Role["kind"], string>> = {
 
 export function routePlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
-    related.filter(isRestored).flatMap((group) => {
+    related.filter(isRouteGroup).flatMap((group) => {
       const victims = victimsIn(group);
       if (victims.length === 0) return [];
       return writesBySite(group).map(
@@ -59,7 +59,7 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
   );
 }
 
-function excusesOf(group: RestoredGroup, write: StateDifference, victim?: RestoredTrial): Place["excuses"] {
+function excusesOf(group: RouteGroup, write: StateDifference, victim?: RouteTrial): Place["excuses"] {
   if (isListedIn(group.rules.ignore, write)) return allExcused("allowed by the file");
   const role = roleOf(group, write);
   if (role && !isCounted(group, write)) return allExcused(OF_ROLES[role.kind]);

@@ -1,5 +1,5 @@
 /** What a route's verdict leaves out: the places in which a difference is only a note, and those that are not compared. */
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isNumeric, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
 import { writesOfRepeat, writesOfRequest, writesOnce } from "./right-ends.ts";
@@ -12,7 +12,7 @@ export interface NamedRole extends Role {
 }
 
 /** Of all that its clean plays write, and that its trials have shown. */
-export function rolesIn(group: RestoredGroup): readonly NamedRole[] {
+export function rolesIn(group: RouteGroup): readonly NamedRole[] {
   const noted = [...assessmentsOf(group).values()].flatMap(({ differences }) =>
     differences.flatMap(({ level, difference }) => (level === "note" ? difference : [])),
   );
@@ -32,7 +32,7 @@ export interface Masked {
 }
 
 /** The columns of its own writes on which its clean plays disagree. */
-export function maskedIn(group: RestoredGroup): readonly Masked[] {
+export function maskedIn(group: RouteGroup): readonly Masked[] {
   const { varying } = group.restored;
   const all = writesOnce(group).flatMap(({ place, cells, was = {} }) =>
     Object.keys(cells).flatMap((column): Masked | [] => {

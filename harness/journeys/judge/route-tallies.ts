@@ -5,7 +5,7 @@ import { onceFor } from "../../core/once-for.ts";
 import { WEIGHTS } from "../../judge/ledger/harm.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
@@ -16,7 +16,7 @@ import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 
 /** Of all trials but the clean ones. */
-export const assessmentsOf = onceFor((group: RestoredGroup): ReadonlyMap<RestoredTrial, Assessment> => {
+export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial, Assessment> => {
   const entries = group.trials.flatMap((trial) => {
     const found = trial.kind === "clean" ? undefined : assess(group, trial);
     return found ? [[trial, found] as const] : [];
@@ -25,7 +25,7 @@ export const assessmentsOf = onceFor((group: RestoredGroup): ReadonlyMap<Restore
 });
 
 /** A trial that looks wrong counts only in its second play, and only if no slow poll or sweep may still repair it. */
-export function countedTrials(group: RestoredGroup): readonly (readonly [RestoredTrial, Assessment])[] {
+export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial, Assessment])[] {
   return [...assessmentsOf(group)].flatMap(([trial, found]) => {
     const { isSecondPlay, slowPoll, storedIn } = trial.end;
     if (!isWrong(found) || (isSecondPlay && !slowPoll && !storedIn)) return [[trial, found] as const];
@@ -35,12 +35,12 @@ export function countedTrials(group: RestoredGroup): readonly (readonly [Restore
 }
 
 /** By marker. */
-export function routeTallies(group: RestoredGroup): readonly (readonly [string, readonly Tally[]])[] {
+export function routeTallies(group: RouteGroup): readonly (readonly [string, readonly Tally[]])[] {
   return countedTrials(group).map(([trial, found]) => [trial.reference, talliesOf(group, trial, found)]);
 }
 
 /** An older history has no second play for what was a note then, so that can only become a question. */
-function askedInstead(group: RestoredGroup, trial: RestoredTrial, found: Assessment): Assessment | undefined {
+function askedInstead(group: RouteGroup, trial: RouteTrial, found: Assessment): Assessment | undefined {
   const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
   if (group.restored.evidence !== undefined || wasPlayedAgain) return undefined;
   const weighty = found.differences.filter(({ level }) => level !== "note");
@@ -49,12 +49,12 @@ function askedInstead(group: RestoredGroup, trial: RestoredTrial, found: Assessm
   return { ...found, differences: weighty.map((one) => ({ ...one, level: "question" })) };
 }
 
-export function routeLineOf({ restored: { journey, route } }: RestoredGroup, answer: RouteAnswer): string {
+export function routeLineOf({ restored: { journey, route } }: RouteGroup, answer: RouteAnswer): string {
   const key = `journeys.${journey}.routes.${route}`;
   return `${/: |[^\w ./:-]/.test(key) ? JSON.stringify(key) : key}: ${answer}`;
 }
 
-export function choicesAt(group: RestoredGroup, difference: StateDifference): Question["choices"] {
+export function choicesAt(group: RouteGroup, difference: StateDifference): Question["choices"] {
   const { route, dependency } = routeAt(difference.change.place);
   // One answer covers all fields of a document.
   const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
@@ -73,7 +73,7 @@ export function choicesAt(group: RestoredGroup, difference: StateDifference): Qu
   return [...choices, other];
 }
 
-function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment): readonly Tally[] {
+function talliesOf(group: RouteGroup, trial: RouteTrial, found: Assessment): readonly Tally[] {
   const { response, differences } = found;
   const weighty = differences.filter(({ level }) => level !== "note");
   const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
@@ -82,7 +82,7 @@ function talliesOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment
   return [...ofState, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
 }
 
-function tallyOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment, weighed: WeighedDifference): Tally {
+function tallyOf(group: RouteGroup, trial: RouteTrial, found: Assessment, weighed: WeighedDifference): Tally {
   const [{ difference, level, rule, because }, { clean }] = [weighed, found];
   const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
   // Beside a sequence that did nothing, what is there is a part of one execution.
@@ -98,7 +98,7 @@ function tallyOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment, 
   };
 }
 
-function routeChoices(group: RestoredGroup, because: string | undefined): Question["choices"] {
+function routeChoices(group: RouteGroup, because: string | undefined): Question["choices"] {
   return [
     { when: "if that must not happen", line: routeLineOf(group, "once") },
     { when: `if ${because}`, line: routeLineOf(group, "untested") },
@@ -106,7 +106,7 @@ function routeChoices(group: RestoredGroup, because: string | undefined): Questi
 }
 
 /** What happened, with the final repeat if that has done the harm. */
-export function wordsOf({ words, end }: RestoredTrial, { changes }: Assessment): string {
+export function wordsOf({ words, end }: RouteTrial, { changes }: Assessment): string {
   return end.beforeRepeat !== undefined && changes === end.changes ? `${words}, then a repeat` : words;
 }
 

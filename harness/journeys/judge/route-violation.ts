@@ -1,7 +1,7 @@
 /** Words the failure of a trial on a checkpoint. */
 
 import type { Proof } from "../../model/run/invariant.ts";
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
@@ -12,7 +12,7 @@ import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 const OTHERS_NAMED_MAX = 3;
 
 /** `wrong`: the differences that fail it, the worst first. `kept`: where a try that did no work has written. */
-export function factsOfFailure(group: RestoredGroup, trial: RestoredTrial, found: Assessment) {
+export function factsOfFailure(group: RouteGroup, trial: RouteTrial, found: Assessment) {
   const { clean, differences } = found;
   const response = found.response?.level === "failure" ? found.response : null;
   const [worst, ...others] = byHarm(
@@ -37,7 +37,7 @@ export function factsOfFailure(group: RestoredGroup, trial: RestoredTrial, found
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
 }
 
-export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: Assessment, harm: Harm): Proof {
+export function routeProof(group: RouteGroup, trial: RouteTrial, found: Assessment, harm: Harm): Proof {
   const { wrong, response, state, got, details } = factsOfFailure(group, trial, found);
   const [worst] = wrong;
   const sentences = [
@@ -60,7 +60,7 @@ export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: As
 }
 
 /** A sentence, if the trial shows that the route is no longer as safe as its snapshot says. */
-export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): readonly string[] {
+export function regressionIn(group: RouteGroup, { kind }: RouteTrial): readonly string[] {
   const { wasSafe } = group.restored;
   if (wasSafe === undefined || kind !== "repeat") return [];
   return [

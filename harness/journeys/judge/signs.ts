@@ -1,5 +1,5 @@
 /** The conditions of the policy that look at values and at the course of a trial. */
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { cleanOf, writesOfRepeat, writesOnce } from "./right-ends.ts";
@@ -101,15 +101,15 @@ export function isWrongQuantity({ group, trial, difference }: Found): boolean {
 }
 
 /** It had a fault, or a lease expired. */
-function isDisturbed({ fault, end }: RestoredTrial): boolean {
+function isDisturbed({ fault, end }: RouteTrial): boolean {
   return fault !== undefined || end.hasExpired === true;
 }
 
-function holdsKey({ restored }: RestoredGroup, { change }: StateDifference): boolean {
+function holdsKey({ restored }: RouteGroup, { change }: StateDifference): boolean {
   return restored.evidence?.holdsKey.includes(change.place) ?? true;
 }
 
-function usualRows(group: RestoredGroup, clean: RestoredTrial, place: string): readonly StateChange[] {
+function usualRows(group: RouteGroup, clean: RouteTrial, place: string): readonly StateChange[] {
   return [...clean.end.changes, ...writesOnce(group)].filter((one) => one.place === place);
 }
 

@@ -1,7 +1,7 @@
 /** The clean sequences of one group on its checkpoints. They show what is right, and that a restore still works. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../environment/until.ts";
-import type { RestoredTrial } from "../../model/run/related.ts";
+import type { RouteTrial } from "../../model/run/route-group.ts";
 import {
   differencesBetween,
   type StateChange,
@@ -46,7 +46,7 @@ interface Learning {
 
 export interface CleanPlay {
   readonly play: Play;
-  readonly trial: RestoredTrial;
+  readonly trial: RouteTrial;
   readonly points: readonly HeardPoint[];
 }
 
@@ -80,7 +80,7 @@ export class CleanPlays implements PlaySetting {
     this.checkpoints.set(undefined, checkpoint);
   }
 
-  get trials(): readonly RestoredTrial[] {
+  get trials(): readonly RouteTrial[] {
     return [...this.#played.values()].map(({ trial }) => trial);
   }
 

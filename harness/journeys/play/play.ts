@@ -1,6 +1,7 @@
 /** One trial on a restored checkpoint: its requests, and what has changed since then. */
-import type { RestoredTrial } from "../../model/run/related.ts";
+
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
+import type { RouteTrial } from "../../model/run/route-group.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../runner/trials/group.ts";
@@ -159,7 +160,7 @@ export class Play {
   }
 
   /** As of the last look. */
-  record(): RestoredTrial {
+  record(): RouteTrial {
     const record = this.trial.record({});
     return { ...record, sent: [...record.sent], end: { ...this.end } };
   }

@@ -1,6 +1,7 @@
 /** Runs the trials of one group on its checkpoints, and confirms each that looks wrong by a second play. */
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import type { RestoredRoute, TrialEnd, TrialReview } from "../../model/run/route-facts.ts";
+
+import type { RouteFacts, TrialEnd, TrialReview } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -29,7 +30,7 @@ import { Turn } from "./turn.ts";
 const SECOND_PLAYS = { burst: 8, other: 2 };
 const TIMER_TIMES = 4;
 
-type Facts = Omit<RestoredRoute, "onceBy" | "varying" | "varyingWith">;
+type Facts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
 
 export interface Played {
   readonly play: Play;
@@ -39,11 +40,11 @@ export interface Played {
 /** A clean play no longer equals the recording, even after a restart. */
 export class ControlLost extends Error {}
 
-export class RestoredRun {
+export class RouteRun {
   readonly plays: CleanPlays;
   readonly facts: { -readonly [Key in keyof Facts]: Facts[Key] };
   /** Without the clean ones. */
-  trials: RestoredTrial[] = [];
+  trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly missedTrials = new Set<string>();
   /** The next writing requests of the journey, which may repair what a fault has left. */
@@ -65,7 +66,7 @@ export class RestoredRun {
     return this.plays.main.name;
   }
 
-  record(): RestoredGroup {
+  record(): RouteGroup {
     const { requests, target, tools } = this.plays;
     const { file } = tools.stage.target;
     const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
@@ -99,7 +100,7 @@ export class RestoredRun {
   }
 
   /** Keeps the trials on an earlier recording. */
-  takeOver(earlier: RestoredRun): void {
+  takeOver(earlier: RouteRun): void {
     const record = earlier.record();
     this.trials = [...trialsApart(record)];
     this.facts.requests = { ...record.restored.requests };
@@ -361,7 +362,7 @@ export class RestoredRun {
 }
 
 /** Another recording has other ids, so its trials and their clean plays get a story of their own. */
-export function trialsApart({ trials }: RestoredGroup): readonly RestoredTrial[] {
+export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
   return trials.map((trial) => ({
     ...trial,
     story: `${trial.story ?? ""} in the recording of ${trials[0]?.reference}`,

@@ -7,7 +7,7 @@ import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
 import { until } from "../../environment/until.ts";
 import { failedProcessText } from "../../environment/work/failed-process.ts";
-import type { RouteGap } from "../../model/run/restored.ts";
+import type { RouteGap } from "../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";

@@ -1,6 +1,6 @@
 /** What the judge must know about a recorded request, beside its trials. */
 import { firstCallsIn } from "../../model/run/first-calls.ts";
-import type { RestoredRoute } from "../../model/run/route-facts.ts";
+import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
@@ -17,7 +17,7 @@ import { storedEvidence } from "./stored-evidence.ts";
 const FORM_TOKEN = /(token|nonce|form_?key)\]?$/i;
 
 /** What holds for all routes of a journey. */
-export type JourneyRoles = Required<Pick<RestoredRoute, "evidence" | "ofEachRequest">>;
+export type JourneyRoles = Required<Pick<RouteFacts, "evidence" | "ofEachRequest">>;
 
 export async function rolesIn(
   tools: TrialTools,

@@ -5,20 +5,21 @@ import type { Violation } from "../../model/run/invariant.ts";
 import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
-import { isRestored, type RestoredGroup, type TrialKind } from "../../model/run/related.ts";
+import type { TrialKind } from "../../model/run/related.ts";
+import { isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
 import { entryOf } from "../../report/failures/keyless-symptom.ts";
 import type { Trigger } from "../../report/failures/trigger.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
-import { wordsOf } from "../judge/route-tallies.ts";
+import { assessmentsOf, wordsOf } from "../judge/route-tallies.ts";
 import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
 import { damageOfTrial } from "./outcome.ts";
 import { wrongTrialOf } from "./reported-trials.ts";
 import { problemOf } from "./route-problem.ts";
 
 export interface FailedTrial {
-  readonly group: RestoredGroup;
+  readonly group: RouteGroup;
   readonly trial: ConfirmedTrial;
   readonly violation: Violation;
   readonly keyUse: KeyUse | undefined;
@@ -40,10 +41,12 @@ const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
 
 /** Undefined: the violation is not that of a journey. */
 export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
-  const entry = history.related?.some(isRestored) ? entryOf(history, violation) : undefined;
-  if (!entry?.assessment || !isRestored(entry.group) || violation.harm === undefined) return undefined;
-  const { group, assessment, use } = entry;
+  const entry = history.related?.some(isRouteGroup) ? entryOf(history, violation) : undefined;
+  if (entry === undefined || !isRouteGroup(entry.group) || violation.harm === undefined) return undefined;
+  const { group, use } = entry;
   const trial = entry.trial as ConfirmedTrial;
+  const assessment = assessmentsOf(group).get(trial);
+  if (assessment === undefined) return undefined;
   const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
   const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
   const { route: name, formerRoute } = group.restored;

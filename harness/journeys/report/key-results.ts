@@ -7,7 +7,7 @@ import { uncheckedRoutes } from "../../judge/unchecked-routes.ts";
 import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
 import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
 
 const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
@@ -16,7 +16,7 @@ const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][numbe
 
 export function withKeyChecks(
   row: ReportedRoute,
-  { restored: { key } }: RestoredGroup,
+  { restored: { key } }: RouteGroup,
   judgement: Judgement,
 ): ReportedRoute {
   if (key === undefined) return row;

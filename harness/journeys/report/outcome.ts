@@ -3,7 +3,7 @@
 import { DAMAGES, type Damage } from "../../model/run/damage.ts";
 import type { KeyUse } from "../../model/run/key-use.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
@@ -11,7 +11,7 @@ import type { Assessment } from "../judge/assessment.ts";
 import { damageOf } from "../judge/roles/rank.ts";
 
 export interface Outcome {
-  readonly group: RestoredGroup;
+  readonly group: RouteGroup;
   readonly trial: ConfirmedTrial;
   readonly assessment: Assessment;
   readonly kind: ViolationKind;

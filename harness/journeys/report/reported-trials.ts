@@ -1,6 +1,6 @@
 /** The trials of a route, as known failures name them. */
 
-import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
 import type { ReportedTrial } from "../../report/reported-route.ts";
 import type { Assessment } from "../judge/assessment.ts";
@@ -8,14 +8,14 @@ import { writesOnce } from "../judge/right-ends.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
 import { wrongPlacesOf } from "../judge/wrong-places.ts";
 
-export function reportedTrialsOf(group: RestoredGroup): ReportedTrial[] {
+export function reportedTrialsOf(group: RouteGroup): ReportedTrial[] {
   return [...assessmentsOf(group)].flatMap(
     ([trial, found]) => (trial.end.isUnconfirmed ? wrongTrialOf(group, trial, found) : trial.end.identity) ?? [],
   );
 }
 
 /** Undefined: the history is of an earlier release. */
-export function wrongTrialOf(group: RestoredGroup, trial: RestoredTrial, found: Assessment): ReportedTrial | undefined {
+export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, found: Assessment): ReportedTrial | undefined {
   const { identity } = trial.end;
   const wrong = wrongPlacesOf(found);
   if (identity === undefined || wrong.length === 0) return identity;

@@ -8,19 +8,20 @@ import { ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { TRIGGERS } from "../../report/failures/trigger.ts";
+import type { IsKnown } from "../../report/journey-report.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
 import { severityOf } from "../../report/reported-route.ts";
 import { witnessOf } from "../../report/reported-violation.ts";
 import { followsFromRace } from "../../report/same-race.ts";
+import type { Case } from "../../report/trace/case.ts";
 import { traceOf } from "../../report/trace/make-trace.ts";
 import { isWrong } from "../judge/assessment.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
 import { type Repair, seenIn } from "./repairs/seen.ts";
 import { repairOf } from "./route-advice.ts";
+import { routeRemarks } from "./route-remarks.ts";
 import { routeSource } from "./route-source.ts";
-
-export type IsKnown = (violation: ReportedViolation) => boolean;
 
 type Cause = NonNullable<Report["causes"]>[number];
 
@@ -225,7 +226,8 @@ function recipeOf(lead: Listed): ReportedRecipe | undefined {
   };
 }
 
-function traced({ history, reported, trial, repair }: Listed): ReportedViolation {
-  const trace = traceOf(history, reported, { notes: repair?.notes ?? [], end: trial.end });
+function traced({ history, reported, route, trial, repair }: Listed): ReportedViolation {
+  const remarksOn = (found: Case) => [...routeRemarks(found, route), ...(repair?.notes ?? [])];
+  const trace = traceOf(history, reported, { remarksOn, end: trial.end });
   return trace ? { ...reported, trace } : reported;
 }

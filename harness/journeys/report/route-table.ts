@@ -1,16 +1,12 @@
-/** Makes the table of routes. Every view shows it, and decides nothing itself. */
+/** The row of each route of a journey in the table of routes: its result, and the reason. */
 
-import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
-import { type RouteGap, repeatOf } from "../../model/run/route-facts.ts";
-import { isUnderLoad } from "../../model/run/shed-load.ts";
+import { repeatOf } from "../../model/run/route-facts.ts";
+import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
-import { isSafeRepeat, plainRoute } from "../../model/target/journeys.ts";
-import { routesBeside } from "../../model/target/untested.ts";
-import { operationRows } from "../../report/operation-rows.ts";
+import { isSafeRepeat } from "../../model/target/journeys.ts";
 import type { Report } from "../../report/report.ts";
-import { type FailedRoute, type ReportedRoute, testedAmong, worstOf } from "../../report/reported-route.ts";
+import { type FailedRoute, type ReportedRoute, worstOf } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { levelOf } from "../judge/assessment.ts";
 import { OF_WHOLE_ROUTE } from "../judge/policy.ts";
@@ -22,68 +18,13 @@ import { countedTrials } from "../judge/route-tallies.ts";
 import { withKeyChecks } from "./key-results.ts";
 import { reportedTrialsOf } from "./reported-trials.ts";
 
-const UNREACHED = "not tested: no journey reaches it";
-const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared", "trials"] as const;
-const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
-
-export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes" | "testedRoutes"> {
-  const { run, scenarios } = judgement.history;
-  if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
-  const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
-  const rows = run?.groupKinds?.includes("journey")
-    ? groups.map((one) => withKeyChecks(rowOf(one, report), one, judgement))
-    : operationRows(judgement, report);
-  const reason = "not tested: it is in `untested` of the target file";
-  const untested = (run?.untested ?? []).map(
-    (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
+export function routeRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
+  return routeGroupsIn(judgement.history.scenarios).map((group) =>
+    withKeyChecks(rowOf(group, report), group, judgement),
   );
-  const ofSuites = groups.flatMap(({ restored }) => restored.suiteGaps ?? []).map(gapRowOf);
-  const routes = joinedRoutes([...rows, ...untested, ...ofSuites, ...unreachedRows(groups, run?.untested ?? [])]);
-  const hasSuite = groups.some(({ restored }) => restored.suiteGaps);
-  return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
 }
 
-function gapRowOf({ route, reason }: RouteGap): ReportedRoute {
-  return { route, result: "skip", reason: `not tested: ${reason}`, operations: [] };
-}
-
-function unreachedRows(groups: readonly RestoredGroup[], listed: readonly string[]): readonly ReportedRoute[] {
-  const [first = [], ...others] = groups.flatMap(({ restored: { unreached } }) => (unreached ? [unreached] : []));
-  return first
-    .filter(
-      (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
-    )
-    .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
-}
-
-/** The rows of one route become one, with the worst result. */
-export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
-  const withBraces = (route: string): string => route.replace(/\/:(\w+)/g, "/{$1}");
-  const reached = rows.flatMap(({ route, operations }) => (operations.length > 0 ? withBraces(route) : []));
-  const isListed = ({ route, operations }: ReportedRoute): boolean =>
-    operations.length > 0 || routesBeside(reached, [withBraces(route)]).length > 0;
-  const rankOf = ({ result, repeat }: ReportedRoute): number =>
-    2 * WORST_FIRST.indexOf(result === "skip" && repeat ? "without-tick" : result) + Number(isSafeRepeat(repeat));
-  const isUntested = ({ result, repeat }: ReportedRoute): number => Number(result === "skip" && !repeat);
-  return [
-    ...grouped(
-      rows.filter(isListed).sort((one, other) => isUntested(one) - isUntested(other)),
-      ({ route }) => route,
-    ).values(),
-  ].map((same) => {
-    const worst = same.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
-    const lists = LISTS.flatMap((field) => {
-      const items = same.flatMap((one): readonly unknown[] => one[field] ?? []);
-      const distinct = [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
-      return distinct.length > 0 || field === "operations" ? [[field, distinct]] : [];
-    });
-    const others = Object.entries(worst).filter(([field]) => !LISTS.some((one) => one === field));
-    const key = same.flatMap((one) => (one.key ? [["key", one.key]] : [])).slice(0, 1);
-    return Object.fromEntries([...others, ...key, ...lists]);
-  });
-}
-
-function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
+function rowOf(group: RouteGroup, report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.restored, repeatOf(group.restored)];
   return {
     route,
@@ -100,7 +41,7 @@ function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
 }
 
 function resultOf(
-  group: RestoredGroup,
+  group: RouteGroup,
   { invariants, verdict, proof = [] }: Report,
 ): Pick<ReportedRoute, "result" | "reason"> {
   const { route, answer, notTested, repeat } = group.restored;

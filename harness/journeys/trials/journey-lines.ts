@@ -2,7 +2,7 @@
 
 import { until } from "../../environment/until.ts";
 import { routeAt } from "../../model/run/outbound.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import type { Sent } from "../../runner/trace/noted-texts.ts";
@@ -10,13 +10,13 @@ import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { isSentAs, sharedSource } from "../../runner/trace/with-lines.ts";
 import { takeSteps } from "../play/play-steps.ts";
 import { POLL_MS_MAX } from "../play/restorable-target.ts";
-import type { RestoredRun } from "../play/route-run.ts";
+import type { RouteRun } from "../play/route-run.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
 
 const LOOK_EVERY_MS = 15;
 
 /** Plays the repeat with the line hook, if it raises the question. That play is not judged. */
-export async function noteRepeatLines(run: RestoredRun): Promise<void> {
+export async function noteRepeatLines(run: RouteRun): Promise<void> {
   const { plays, name } = run;
   const { target, quietMs } = plays;
   const lines = PlayLines.of(plays.tools.stage);
@@ -32,14 +32,14 @@ export async function noteRepeatLines(run: RestoredRun): Promise<void> {
   await target.jobs.untilDone();
 }
 
-export function withQuestionedLines(group: RestoredGroup, run: RestoredRun): RestoredGroup {
+export function withQuestionedLines(group: RouteGroup, run: RouteRun): RouteGroup {
   const sent = PlayLines.of(run.plays.tools.stage)?.sentIn(markerOf(run)) ?? [];
   const change = sent.length > 0 ? run.judge.questionedChange(group) : undefined;
   const source = change ? sharedSource(causesOf(change, sent)) : [];
   return source.length > 0 ? { ...group, restored: { ...group.restored, source } } : group;
 }
 
-function markerOf({ name }: RestoredRun): string {
+function markerOf({ name }: RouteRun): string {
   return `the repeat of ${name}`;
 }
 

@@ -2,13 +2,13 @@
 import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
 import type { FixedRequest } from "../play/play.ts";
-import type { RestoredRun } from "../play/route-run.ts";
+import type { RouteRun } from "../play/route-run.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import type { Extent } from "./own-trials.ts";
 
 export interface JourneyRoute {
   readonly request: JourneyRequest;
-  readonly run: RestoredRun;
+  readonly run: RouteRun;
   /** All requests of its recording, in order. */
   readonly all: readonly JourneyRequest[];
   /** None of its first clean plays had a success, as with a link that has expired. */

@@ -2,7 +2,7 @@
 
 import { onceFor } from "../../core/once-for.ts";
 import type { FixedRequest } from "../play/play.ts";
-import type { RestoredRun } from "../play/route-run.ts";
+import type { RouteRun } from "../play/route-run.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
 import { sharesRow } from "./pair-trials.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
@@ -102,7 +102,7 @@ async function tryLaterUser(route: JourneyRoute, other: OfOtherUser): Promise<bo
   return true;
 }
 
-const knownEffects = onceFor((_: RestoredRun) => new Map<string, Effect>());
+const knownEffects = onceFor((_: RouteRun) => new Map<string, Effect>());
 
 /** Compared with the recorded request. Plays it only the first time. */
 export async function effectAlone({ run }: JourneyRoute, member: string): Promise<Effect> {
@@ -111,7 +111,7 @@ export async function effectAlone({ run }: JourneyRoute, member: string): Promis
   return effect;
 }
 
-async function playedAlone(run: RestoredRun, member: string): Promise<Effect> {
+async function playedAlone(run: RouteRun, member: string): Promise<Effect> {
   const { plays } = run;
   const play = await plays.send(sequenceTrial("clean", [member]), (one) => one.send([member], 0));
   await plays.lookBeforeJobs(play);

@@ -1,7 +1,7 @@
 /** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
 
 import { AGES_MS } from "../play/play-end.ts";
-import type { RestoredRun } from "../play/route-run.ts";
+import type { RouteRun } from "../play/route-run.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
 import { leasePoints, leaseTrial } from "./plans/lease-plans.ts";
@@ -32,7 +32,7 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
 };
 
 /** A service may keep its keys only for minutes. A repeat after that is a new request, and no duplicate. */
-async function longestSafePause(run: RestoredRun, pauses: readonly number[]): Promise<number | undefined> {
+async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promise<number | undefined> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again") return pauses[0];
   for (const ms of new Set(pauses)) {

@@ -7,7 +7,7 @@ import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import type { CleanPlay, Start } from "../play/clean-plays.ts";
 import { isInJob } from "../play/findings.ts";
-import type { RestoredRun } from "../play/route-run.ts";
+import type { RouteRun } from "../play/route-run.ts";
 import {
   burstTrials,
   earlySuccessTrials,
@@ -30,7 +30,7 @@ export interface Extent {
 }
 
 /** Learns what a repeat does. */
-export async function learnRepeat(run: RestoredRun): Promise<void> {
+export async function learnRepeat(run: RouteRun): Promise<void> {
   const { plays, name } = run;
   await plays.of([]);
   const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
@@ -45,27 +45,27 @@ export async function learnRepeat(run: RestoredRun): Promise<void> {
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });
 }
 
-export async function tryRepeat(run: RestoredRun): Promise<void> {
+export async function tryRepeat(run: RouteRun): Promise<void> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
   await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
 }
 
-export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<void> {
+export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   // A job that races with itself would also do so while a duplicate arrives.
   if (run.plays.target.polls.size > 0) await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), extent));
   await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
 }
 
-export async function tryBursts(run: RestoredRun, { isQuick }: Extent): Promise<void> {
+export async function tryBursts(run: RouteRun, { isQuick }: Extent): Promise<void> {
   if (run.hasFailed("duplicate-race")) return;
   const bursts = burstTrials(await handlerOf(run, run.name));
   const { isCostly, restoring } = run.plays;
   await tryAll(run, isQuick && (isCostly || restoring.restarts) ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
 }
 
-export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
+export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   await tryUnheardWrites(run, handler, extent);
   await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
@@ -73,12 +73,12 @@ export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void>
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
 }
 
-export async function tryLostResponse(run: RestoredRun): Promise<void> {
+export async function tryLostResponse(run: RouteRun): Promise<void> {
   if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
   else run.omitted.add("no response was lost on its way, because Toxiproxy is not available");
 }
 
-export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> {
+export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
@@ -86,21 +86,16 @@ export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> 
   await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, facts), extent));
 }
 
-export async function handlerOf({ plays }: RestoredRun, member: string, start: Start = {}): Promise<Handler> {
+export async function handlerOf({ plays }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
   return { member, points: (await plays.of([member], start)).points };
 }
 
-export async function tryAll(run: RestoredRun, plans: readonly TrialPlan[]): Promise<void> {
+export async function tryAll(run: RouteRun, plans: readonly TrialPlan[]): Promise<void> {
   for (const plan of plans) await run.try(plan);
 }
 
 /** A request that waits for a lock does so until the commit, so a quick run leaves out the other holds before it. */
-export async function tryHolds(
-  run: RestoredRun,
-  plans: readonly TrialPlan[],
-  { points }: Handler,
-  { isQuick }: Extent,
-) {
+export async function tryHolds(run: RouteRun, plans: readonly TrialPlan[], { points }: Handler, { isQuick }: Extent) {
   let lockedUntil = -1;
   for (const plan of plans) {
     const [step] = plan.steps;
@@ -113,7 +108,7 @@ export async function tryHolds(
 }
 
 /** No proxy hears SQLite, so a write there is known by what it does to its table. */
-async function tryUnheardWrites(run: RestoredRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
+async function tryUnheardWrites(run: RouteRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
   const writes = changes.flatMap(({ place, kind }) => {
@@ -135,7 +130,7 @@ async function tryUnheardWrites(run: RestoredRun, { member, points }: Handler, {
   await tryAll(run, errorTrials({ member, points: unheard }, isQuick));
 }
 
-function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {
+function effectOf(run: RouteRun, { play, trial }: CleanPlay): RepeatEffect {
   if (trial.end.responses[1]?.reading !== "success") return "refused";
   const [first, second] = play.outcomes;
   const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
@@ -147,7 +142,7 @@ function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {
 }
 
 /** Equal for requests that start the same job. */
-export async function jobOf(run: RestoredRun): Promise<string> {
+export async function jobOf(run: RouteRun): Promise<string> {
   const { points } = await handlerOf(run, run.name);
   return JSON.stringify(points.flatMap(({ at }) => (at.isLate ? at.statement?.name : [])));
 }

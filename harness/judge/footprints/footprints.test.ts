@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
@@ -6,7 +7,6 @@ import type { RunHistory } from "../../model/run/history.ts";
 import { gapsIn, unreadWriteText } from "../../model/run/watch-gaps.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
 import type { Job } from "../../model/target/job.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { extended } from "../extended.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";

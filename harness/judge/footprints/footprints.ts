@@ -13,6 +13,7 @@ import {
   type Write,
 } from "../../model/run/writes.ts";
 import { extended } from "../extended.ts";
+import { journeyJudgeOf } from "../journey-judge.ts";
 import { relatedFootprints, relatedTables } from "../trials/related/related-footprints.ts";
 import { factsOf } from "./facts.ts";
 import { samplesIn } from "./files.ts";
@@ -83,8 +84,18 @@ function lazily(tally: () => Footprints): Pick<History, "footprints"> {
 }
 
 function withGroups(history: RunHistory): RunHistory {
-  const scenarios = history.scenarios.map((one) => extended(one, { footprints: relatedFootprints(one.related ?? []) }));
-  return { ...history, scenarios, watchedTables: relatedTables(scenarios.flatMap(({ related = [] }) => related)) };
+  const journeys = journeyJudgeOf(history.scenarios);
+  const scenarios = history.scenarios.map((one) =>
+    extended(one, { footprints: relatedFootprints(one.related ?? [], journeys) }),
+  );
+  return {
+    ...history,
+    scenarios,
+    watchedTables: relatedTables(
+      scenarios.flatMap(({ related = [] }) => related),
+      journeys,
+    ),
+  };
 }
 
 /** Without the scenarios of environments whose stream was lost. */

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { CHARGE, callAt } from "../../dev/testing/call-history.ts";
 import { answer, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
 import type { Sample, SampleWrite, Write } from "../../model/run/writes.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { repeatIn } from "../../api/failures/replay.ts";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RuleReading, RuleRow, RuleRows } from "../../model/run/owner-rules.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { summaryRows } from "../../report/reporters/summary-rows.ts";
 import { judge } from "../judge.ts";
 import { invariants } from "./list.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../model/run/outbound.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
-import { reportOf } from "../../report/make-report.ts";
 import { watchedCalls } from "../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { invariants } from "../invariants/list.ts";

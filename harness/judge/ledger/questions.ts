@@ -2,17 +2,18 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { PROCESSOR, routeAt } from "../../model/run/outbound.ts";
-import { GROUP_SCENARIOS, isRestored, keylessKindOf } from "../../model/run/related.ts";
+import { GROUP_SCENARIOS, keylessKindOf } from "../../model/run/related.ts";
+import { routeGroupsIn } from "../../model/run/route-group.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { unreadWriteReasons, unwatchedStoreReason } from "../../model/run/watch-gaps.ts";
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
+import { journeyJudgeOf } from "../journey-judge.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
 import { harmsOf } from "./harm.ts";
@@ -110,8 +111,11 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
   const { warnings = [], blindSpots = [], footprints = [], gaps = {} } = watchedTables ?? {};
   const unread = unreadWriteReasons(gaps, rulesIn(history)?.ignore ?? []);
-  const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
-  const routes = [...new Set(groups.flatMap(routeQuestions).map(({ name }) => name))];
+  const groups = routeGroupsIn(scenarios);
+  const journeys = journeyJudgeOf(scenarios);
+  const routes = [
+    ...new Set(groups.flatMap((group) => journeys?.repeatQuestions(group) ?? []).map(({ name }) => name)),
+  ];
   // These need an answer in every file.
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];

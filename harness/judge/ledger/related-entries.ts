@@ -1,20 +1,12 @@
-/** The ledger of related messages. All messages about one object together are one operation. */
-
-import type { Assessment } from "../../journeys/judge/assessment.ts";
-import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { olderMeasure } from "../../model/run/older-files.ts";
-import {
-  isRestored,
-  type RelatedGroup,
-  type RelatedTrial,
-  type RestoredTrial,
-  storyOf,
-} from "../../model/run/related.ts";
+import { type RelatedGroup, type RelatedTrial, storyOf } from "../../model/run/related.ts";
+import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
+import { journeyJudgeOf } from "../journey-judge.ts";
 import { type Account, harmsOf } from "./harm.ts";
 
 export interface RelatedEntry extends Account {
@@ -24,8 +16,6 @@ export interface RelatedEntry extends Account {
   readonly trial: RelatedTrial;
   /** After a fault, a job may still make an effect that is missing. */
   readonly awaited: "no-limit" | undefined;
-  /** Only for a trial on a checkpoint. */
-  readonly assessment: Assessment | undefined;
 }
 
 /** One execution is what the clean trials leave behind. */
@@ -33,17 +23,17 @@ export const ONCE: Account = { told: "success", must: 1, may: 1, accepted: 0, ta
 
 export const relatedEntriesOf = oncePerHistory((history: History): readonly RelatedEntry[] => {
   const uses = new Map(referenceUses(history).map((use) => [use.reference, use]));
+  const journeys = journeyJudgeOf([history]);
   return (history.related ?? []).flatMap((group) =>
     group.trials.flatMap((trial) => {
       const [use, tallies] = [uses.get(trial.reference), history.footprints?.tallies.get(trial.reference)];
       if (use === undefined || tallies === undefined) return [];
-      const assessment = isRestored(group) ? assessmentsOf(group).get(trial as RestoredTrial) : undefined;
-      const told = assessment?.response?.level === "failure" ? assessment.response.told : "success";
+      const told = journeys && isRouteGroup(group) ? journeys.told(group, trial as RouteTrial) : "success";
       const must = Number(told !== "refusal-after-failure");
       // Equal timestamps leave the order open, so no state is harm.
       const account = { ...ONCE, told, must, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
       const awaited = tallies.some(({ most }) => most === Infinity) ? "no-limit" : undefined;
-      return { ...account, use, group, trial, awaited, assessment, harms: harmsOf(account) };
+      return { ...account, use, group, trial, awaited, harms: harmsOf(account) };
     }),
   );
 });

@@ -1,11 +1,12 @@
 /** Turns the ledger of related messages into the verdict of an invariant. */
 
-import { routeProof } from "../../journeys/judge/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { isRestored, winnersOf } from "../../model/run/related.ts";
+import { winnersOf } from "../../model/run/related.ts";
+import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
+import { journeyJudgeOf } from "../journey-judge.ts";
 import { isLost, isTwice } from "./harm.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
@@ -24,17 +25,17 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
       kind: "no-timestamps",
       reason: "the events have no timestamps that differ",
     };
-  const violations = entries.flatMap((entry) => accuse(entry) ?? []);
+  const violations = entries.flatMap((entry) => accuse(history, entry) ?? []);
   const reason = history.footprints?.obstacles?.join("; ");
   if (violations.length === 0 && reason) return { result: "inconclusive", reason };
   return verdictOf(entries.length, violations, "no trial was run");
 }
 
-function accuse(entry: RelatedEntry): Violation | null {
+function accuse(history: History, entry: RelatedEntry): Violation | null {
   const { group, trial, tallies, use } = entry;
   const [harm] = entry.harms;
-  if (entry.assessment && trial.end && isRestored(group)) {
-    const proof = harm && routeProof(group, { ...trial, end: trial.end }, entry.assessment, harm);
+  if (isRouteGroup(group)) {
+    const proof = harm && journeyJudgeOf([history])?.proof(group, trial as RouteTrial, harm);
     return proof ? { ...violation(use.attempts, proof), key: null } : null;
   }
   const isWrong = (tally: Tally): boolean => tally.isProof && (harm === "twice" ? isTwice : isLost)(tally, ONCE);

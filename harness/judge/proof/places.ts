@@ -1,8 +1,8 @@
 /** Every place of a run into which a defect can be planted. */
 
-import { routePlaces } from "../../journeys/judge/route-places.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Memory } from "../footprints/memory.ts";
+import { journeyJudgeOf } from "../journey-judge.ts";
 import { callPlaces } from "./call-places.ts";
 import { groupPlaces } from "./group-places.ts";
 import type { Place, PlaceFinder } from "./place.ts";
@@ -17,7 +17,7 @@ export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memo
     refundPlaces,
     (history) => tablePlaces(history, memory),
     groupPlaces,
-    routePlaces,
+    (history) => journeyJudgeOf(history.scenarios)?.places(history) ?? [],
   ];
   return finders.flatMap((find) => find(recorded, tallied));
 }

@@ -1,7 +1,7 @@
 /** How the last request of a trial differs from the one that first used its key. */
 import { olderMemberFacts } from "./older-files.ts";
 import type { RelatedTrial } from "./related.ts";
-import type { RestoredRoute } from "./route-facts.ts";
+import type { RouteFacts } from "./route-facts.ts";
 
 export type KeyUse =
   | { readonly by: "payload"; readonly field: string }
@@ -12,7 +12,7 @@ export type KeyUse =
 
 /** Undefined: the trial tries no other use of a key. */
 export function keyUseIn(
-  { restored }: { readonly restored: Pick<RestoredRoute, "route" | "requests"> },
+  { restored }: { readonly restored: Pick<RouteFacts, "route" | "requests"> },
   { kind, sent }: Pick<RelatedTrial, "kind" | "sent">,
 ): KeyUse | undefined {
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));

@@ -5,7 +5,7 @@
 import type { RunHistory } from "./history.ts";
 import type { Violation } from "./invariant.ts";
 import type { Minimised } from "./minimised.ts";
-import type { RestoredTrial } from "./related.ts";
+import type { RouteTrial } from "./route-group.ts";
 import type { AttemptPlan, Step } from "./scenario.ts";
 import type { Trace } from "./trace.ts";
 import { isOverlap, type TrialPlan } from "./trial-plan.ts";
@@ -58,7 +58,7 @@ export interface Recipe extends Tried {
 }
 
 /** The second play of a trial on a checkpoint. It has one disturbance, so it is its own recipe. */
-export interface ConfirmedTrial extends RestoredTrial {
+export interface ConfirmedTrial extends RouteTrial {
   readonly plan?: TrialPlan;
   readonly trace?: Trace;
   /** One transaction can hold all that the service writes to tables. */

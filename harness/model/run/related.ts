@@ -2,7 +2,7 @@
 
 import type { GroupKind } from "../target/related.ts";
 import type { Route } from "./outbound.ts";
-import type { RestoredRoute, TrialEnd } from "./route-facts.ts";
+import type { RouteFacts, TrialEnd } from "./route-facts.ts";
 import type { TableRules, WatchGaps } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */
@@ -163,20 +163,7 @@ export interface RelatedGroup {
   /** `fuzz` has run it. */
   readonly hasRandomTrials?: true;
   /** Only if its trials began at a checkpoint. Then `measures` is empty, and one sequence must explain the whole state. */
-  readonly restored?: RestoredRoute;
-}
-
-export interface RestoredTrial extends RelatedTrial {
-  readonly end: TrialEnd;
-}
-
-export interface RestoredGroup extends RelatedGroup {
-  readonly restored: RestoredRoute;
-  readonly trials: readonly RestoredTrial[];
-}
-
-export function isRestored(group: RelatedGroup): group is RestoredGroup {
-  return group.restored !== undefined;
+  readonly restored?: RouteFacts;
 }
 
 /** The longest clean trial of a story shows its declared order. */

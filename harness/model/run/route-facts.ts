@@ -25,7 +25,7 @@ export interface RouteGap {
   readonly reason: string;
 }
 
-export interface RestoredRoute {
+export interface RouteFacts {
   readonly journey: string;
   /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
   readonly route: string;
@@ -83,7 +83,7 @@ export interface RestoredRoute {
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
 }
 
-export function repeatOf({ repeat }: Pick<RestoredRoute, "repeat">): RestoredRoute["repeat"] {
+export function repeatOf({ repeat }: Pick<RouteFacts, "repeat">): RouteFacts["repeat"] {
   const isError = repeat?.effect === "refused" && (repeat.status === 0 || repeat.status >= 500);
   return isError ? { ...repeat, effect: "server-error" } : repeat;
 }

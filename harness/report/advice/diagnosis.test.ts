@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -6,7 +7,6 @@ import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { storiesOf } from "../failures/make-story.ts";
-import { reportOf } from "../make-report.ts";
 import { reportSchema } from "../report.ts";
 import { toldCauses } from "../reporters/failures/told-causes.ts";
 import { htmlReport } from "../reporters/html/report-page.tsx";

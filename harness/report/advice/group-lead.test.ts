@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../dev/testing/group-sketch.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { reportOf } from "../make-report.ts";
 
 test("a status that went back leads its cause, although a wrong number needs fewer messages", () => {
   const site = { source: "table", place: "plans", traits: ["named"] } as const;

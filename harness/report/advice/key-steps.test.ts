@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -7,7 +8,6 @@ import type { Event } from "../../model/run/event.ts";
 import type { Step as PlanStep } from "../../model/run/scenario.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { nextToMinimise } from "../failures/causes.ts";
-import { reportOf } from "../make-report.ts";
 import { toldCauses } from "../reporters/failures/told-causes.ts";
 import { controlsOf } from "./controls.ts";
 import { diagnoser } from "./diagnosis.ts";

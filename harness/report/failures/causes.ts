@@ -1,7 +1,6 @@
 /** The violations that a report lists, and their causes. */
 
 import { grouped } from "../../core/grouped.ts";
-import { type IsKnown, routeFailuresOf } from "../../journeys/report/route-causes.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History } from "../../model/run/history.ts";
 import { candidatesOf } from "../advice/candidates.ts";
@@ -10,6 +9,7 @@ import type { Finding } from "../advice/finding.ts";
 import { type Cause, causesOf } from "../advice/grouping.ts";
 import { groupOf, handlerOf, keyLayerOf } from "../advice/key-layers.ts";
 import { withExperiment } from "../advice/minimised.ts";
+import type { Failures, IsKnown, JourneyReport } from "../journey-report.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../report.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { reportedViolation } from "../reported-violation.ts";
@@ -22,18 +22,12 @@ type Found = Judgement["invariants"][number]["violations"][number];
 /** The limit of keys to diagnose for each invariant, scenario, and operation. A grid of faults has fewer cells. */
 const KEYS_DIAGNOSED_MAX = 50;
 
-interface Failures {
-  /** The first violations of each invariant, then those that lead a cause. */
-  readonly violations: readonly ReportedViolation[];
-  readonly causes: ReportedCause[];
-}
-
-export function failuresOf(judgement: Judgement, isKnown?: IsKnown): Failures {
+export function failuresOf(judgement: Judgement, journeys: JourneyReport, isKnown?: IsKnown): Failures {
   if (!judgement.history.run?.groupKinds?.includes("journey")) return operationFailuresOf(judgement);
   const invariants = judgement.invariants.filter(({ invariant }) => invariant.id !== "ends-as-clean-sequence");
   // All are listed, because `--known` tells them apart.
   const promises = operationFailuresOf({ ...judgement, invariants }, Infinity);
-  const harms = routeFailuresOf(judgement, isKnown);
+  const harms = journeys.failures(judgement, isKnown);
   return {
     violations: [...harms.violations, ...promises.violations],
     causes: [...harms.causes, ...promises.causes.flatMap((cause) => byKnown(cause, promises.violations, isKnown))],

@@ -1,7 +1,6 @@
 /** Joins the reports of the parts of a target file, so that the usual reporters show one summary and one verdict. */
 
 import { grouped } from "../../core/grouped.ts";
-import { joinedRoutes } from "../../journeys/report/route-table.ts";
 import { together } from "../../judge/reconciliation.ts";
 import { worstOf } from "../../model/run/invariant.ts";
 import { missesWrites } from "../older-report.ts";
@@ -12,6 +11,7 @@ import type { Report, ReportedViolation } from "../report.ts";
 import { testedAmong } from "../reported-route.ts";
 import { resultOf } from "../reporters/failures/known-text.ts";
 import type { Warning } from "../reporters/questions.ts";
+import { joinedRoutes } from "../route-table.ts";
 import { joinedSummary } from "./join-summaries.ts";
 import { idIn, type JoinedReport, textsFromParts } from "./report-parts.ts";
 import { isIdleShard } from "./shard-report.ts";

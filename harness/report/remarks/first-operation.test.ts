@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { reportOf } from "../make-report.ts";
 import { firstOperationRemarks } from "./first-operation.ts";
 
 const first = (): HistorySketch => new HistorySketch().attempt({}, 0, 10).books([effect("op")]);

@@ -3,7 +3,8 @@
 import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
 import { workQuestions } from "../../judge/work-questions.ts";
-import { isRestored, type RelatedGroup } from "../../model/run/related.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
+import { isRouteGroup } from "../../model/run/route-group.ts";
 import type { Report } from "../report.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
@@ -17,7 +18,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
-  const missed = new Set(groups.filter(isRestored).flatMap(({ restored }) => restored.missedTrials ?? []));
+  const missed = new Set(groups.filter(isRouteGroup).flatMap(({ restored }) => restored.missedTrials ?? []));
   const warnings = [
     ...ofTables,
     ...calls.warnings,

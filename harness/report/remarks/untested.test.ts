@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { Failure } from "../../core/fail.ts";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { reportOf } from "../make-report.ts";
 import { briefReport } from "../reporters/terminal/terminal-brief.ts";
 
 test("a pass names the untested routes, and keeps its verdict and its ticks", () => {

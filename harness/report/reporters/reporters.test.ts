@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { reportOf } from "../make-report.ts";
 import { type Report, reportSchema } from "../report.ts";
 import { jsonReport } from "./json.ts";
 import { junitReport } from "./junit.ts";

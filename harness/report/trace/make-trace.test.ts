@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Trace, TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { faultWords } from "../failures/fault-words.ts";
-import { reportOf } from "../make-report.ts";
 import type { ReportedViolation } from "../report.ts";
 import { traceLines } from "../reporters/failures/trace-text.ts";
 import { traceOf } from "./make-trace.ts";

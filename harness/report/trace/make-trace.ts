@@ -42,9 +42,9 @@ export interface Experiment {
   readonly trials: readonly History[];
 }
 
-/** For the trial of a journey. `notes`: what its repair points out. */
+/** For the trial of a journey, which has remarks of its own. */
 export interface Diagnosis {
-  readonly notes: readonly Remark[];
+  remarksOn(found: Case): readonly Remark[];
   readonly end: Pick<TrialEnd, "ageings" | "agedMs">;
 }
 
@@ -54,11 +54,10 @@ export function traceOf(
   violation: ReportedViolation,
   given?: Experiment | Diagnosis,
 ): ReportedTrace | null {
-  const [experiment, diagnosis] = given && "notes" in given ? [undefined, given] : [given, undefined];
+  const [experiment, diagnosis] = given && "end" in given ? [undefined, given] : [given, undefined];
   const found = caseOf(history, violation, experiment);
   if (found.requests.length === 0) return null;
-  const { remarks: own, missing } = remarksOn(found);
-  const remarks = [...own, ...(diagnosis?.notes ?? [])];
+  const { remarks, missing } = diagnosis ? { remarks: diagnosis.remarksOn(found), missing: [] } : remarksOn(found);
   const subjects = subjectsOf(remarks);
   const shown = shownRequests(found, subjects);
   const { ageings, agedMs } = diagnosis?.end ?? {};

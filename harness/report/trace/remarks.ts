@@ -1,6 +1,5 @@
 /** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
 
-import { routeRemarks } from "../../journeys/report/route-remarks.ts";
 import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
 import { keylessRemarks } from "./keyless-remarks.ts";
@@ -19,8 +18,7 @@ import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";
 
 export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; readonly missing: readonly Deed[] } {
-  const { harm, call, kind = "", action, route } = found.violation;
-  if (route) return { remarks: routeRemarks(found, route), missing: [] };
+  const { harm, call, kind = "", action } = found.violation;
   if (action) return { remarks: [...earlyResponses(found), ...keylessRemarks(found, action)], missing: [] };
   const losses = harm === "lost" ? lostWrites(found) : { remarks: [], missing: [] };
   const isAboutCalls = harm !== "lost" && (call !== undefined || /charge|call|provider/.test(kind));

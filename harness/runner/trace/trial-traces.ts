@@ -7,7 +7,7 @@ import { grouped } from "../../core/grouped.ts";
 import { usedDatabases } from "../../environment/databases/used-databases.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
-import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Micros } from "../../model/target/operation.ts";
@@ -71,7 +71,7 @@ export class TrialTraces implements Disposable {
   }
 
   /** Gives each second play its plan and its trace. */
-  addedTo(group: RestoredGroup): RestoredGroup {
+  addedTo(group: RouteGroup): RouteGroup {
     const { state, secrets, running } = this.#stage;
     const trials = group.trials.map((trial): ConfirmedTrial => {
       const [given, play] = [state.trialPlans.get(trial.reference), this.#plays.get(trial.reference)];

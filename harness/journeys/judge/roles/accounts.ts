@@ -1,5 +1,5 @@
 /** Two kinds of routes that make an account, and whose failures seldom harm a user. Each gives one question about its route. */
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import { promisesOnce } from "./roles.ts";
@@ -21,7 +21,7 @@ export function hasCopiedSession({ group, trial, clean }: Comparison): boolean {
   return group.restored.evidence === undefined && isCopy && isRefused && makesAccount(group);
 }
 
-function makesAccount(group: RestoredGroup): boolean {
+function makesAccount(group: RouteGroup): boolean {
   const hasPassword = (cells: object): boolean => Object.keys(cells).some((column) => /passw/i.test(column));
   return !promisesOnce(group) && writesOnce(group).some(({ kind, cells }) => kind === "insert" && hasPassword(cells));
 }

@@ -2,7 +2,7 @@
 import { firstCallsIn } from "../../../model/run/first-calls.ts";
 import { routeAt, siteOf } from "../../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOnce } from "../right-ends.ts";
@@ -15,7 +15,7 @@ const MONEY = /charge|payment|capture|refund|payout|transfer|withdraw/i;
 const RECIPIENT = /^(body\/)?(.*\/)?(to|recipients?|phone(_?number)?|chat_?id)(\/|$)/i;
 
 /** Why the extra call may be no effect. Undefined: nothing suggests that. */
-export function doubtAboutCall(group: RestoredGroup, difference: StateDifference): string | undefined {
+export function doubtAboutCall(group: RouteGroup, difference: StateDifference): string | undefined {
   const { change, side } = difference;
   if (change.kind !== "call" || side !== "extra" || isListedIn(group.rules.count, difference)) return undefined;
   const { route } = routeAt(change.place);
@@ -37,7 +37,7 @@ export function doubtAboutCall(group: RestoredGroup, difference: StateDifference
 }
 
 /** A request that succeeds makes such a call, to the same recipient. */
-function isUsual({ trials }: RestoredGroup, call: StateChange): boolean {
+function isUsual({ trials }: RouteGroup, call: StateChange): boolean {
   return trials
     .filter(({ kind, sent }) => kind === "clean" && new Set(sent).size === sent.length)
     .filter(({ end }) => end.responses.every(({ reading }) => reading === "success"))
@@ -51,7 +51,7 @@ function recipientOf({ cells }: StateChange): string {
 }
 
 /** An older history shows them only in a trace. */
-function firstCallsOf(group: RestoredGroup): readonly string[] {
+function firstCallsOf(group: RouteGroup): readonly string[] {
   if (group.restored.firstCalls) return group.restored.firstCalls;
   const traces = group.trials.flatMap(({ sent, trace }: ConfirmedTrial) => (sent[0] === group.name && trace) || []);
   const steps = (traces[0]?.steps ?? []).map((step) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row } from "../../../dev/testing/trial-sketch.ts";
-import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { assess, levelOf } from "../assessment.ts";
 import { callQuestions, routeQuestions } from "../repeat-question.ts";
@@ -8,7 +8,7 @@ import { callQuestions, routeQuestions } from "../repeat-question.ts";
 const call = (route: string, cells = {}): StateChange => ({ place: `${route} at other`, kind: "call", cells });
 const order = () => row("orders", { total: "30" });
 
-function levelIn(judged: RestoredGroup, trial: RestoredTrial) {
+function levelIn(judged: RouteGroup, trial: RouteTrial) {
   const found = assess(judged, trial);
   return found && levelOf(found);
 }

@@ -4,7 +4,7 @@
  */
 
 import { senseOfColumn, senseOfTable } from "../../../judge/footprints/usual-names.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import {
   isNumeric,
   type StateChange,
@@ -41,7 +41,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
 }
 
 /** What `init` proposes as a log. */
-export function looksLikeLog(group: RestoredGroup, write: StateDifference): boolean {
+export function looksLikeLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   if (isBookkeepingBesideEffect(group, write)) return true;
   if (isNamedAsRecord(place)) return isRecordBesideEffect(group, write);
@@ -49,7 +49,7 @@ export function looksLikeLog(group: RestoredGroup, write: StateDifference): bool
 }
 
 /** The service keeps a repeat from writing there, and the request writes only records beside it. */
-export function isOnlyEffect(group: RestoredGroup, { change, column }: StateDifference): boolean {
+export function isOnlyEffect(group: RouteGroup, { change, column }: StateDifference): boolean {
   const { repeat, wasSafe } = group.restored;
   const changes = writesOnce(group);
   // A login that replaces its session is not guarded.
@@ -63,7 +63,7 @@ export function isOnlyEffect(group: RestoredGroup, { change, column }: StateDiff
 }
 
 /** A request that writes nothing else exists to change that number, whatever its name is. */
-function isBookkeepingBesideEffect(group: RestoredGroup, { change, column = "" }: StateDifference): boolean {
+function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: StateDifference): boolean {
   if (!isBookkeeping(column)) return false;
   const writes = writesOfRequest(group);
   const isOwnNumber = isNumeric(change.cells[column]) && writes.some((one) => one.column === column);
@@ -72,7 +72,7 @@ function isBookkeepingBesideEffect(group: RestoredGroup, { change, column = "" }
   );
 }
 
-function isRecordBesideEffect(group: RestoredGroup, difference: StateDifference): boolean {
+function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): boolean {
   const { change, column } = difference;
   const { onceBy, isPage, ofEachRequest = [], repeat, wasSafe, varying } = group.restored;
   const changes = writesOnce(group);
@@ -97,7 +97,7 @@ function isRecordBesideEffect(group: RestoredGroup, difference: StateDifference)
   return !needsOtherWrite || hasLastingWrite(group, change.place);
 }
 
-function hasLastingWrite(group: RestoredGroup, besides: string): boolean {
+function hasLastingWrite(group: RouteGroup, besides: string): boolean {
   return writesOnce(group).some(({ place, expires }) => !expires && !isNamedAsRecord(place) && place !== besides);
 }
 

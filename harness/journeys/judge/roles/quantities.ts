@@ -3,7 +3,7 @@
  * or a status of HTTP stays unclear, as the 1 in `user_id` and in `seats` does.
  */
 import { onceFor } from "../../../core/once-for.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
 import { QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { writesOnce } from "../right-ends.ts";
@@ -14,12 +14,12 @@ type Sense = "quantity" | "unclear" | "none";
 const HTTP_STATUS = /^(20[0-4]|30[1-478]|40[0-49]|422|429|50[0-4])$/;
 
 /** No name decides this. */
-export function hasClearQuantity(group: RestoredGroup, difference: StateDifference): boolean {
+export function hasClearQuantity(group: RouteGroup, difference: StateDifference): boolean {
   return numbersIn(group, difference).some(({ sense }) => sense === "quantity");
 }
 
 /** An unclear number counts too, unless it is named as an id or a code. An older history has no schema to clear it. */
-export function mayHaveQuantity(group: RestoredGroup, difference: StateDifference): boolean {
+export function mayHaveQuantity(group: RouteGroup, difference: StateDifference): boolean {
   const isOlder = group.restored.evidence === undefined;
   return numbersIn(group, difference).some(
     ({ sense, column, isRequested }) => sense === "quantity" || isRequested || !(isOlder || isNamedAsCode(column)),
@@ -27,7 +27,7 @@ export function mayHaveQuantity(group: RestoredGroup, difference: StateDifferenc
 }
 
 /** For what a repeat writes again. A number that only grows by one is a count of requests, unless its name says more. */
-export function movesAmount(group: RestoredGroup, difference: StateDifference): boolean {
+export function movesAmount(group: RouteGroup, difference: StateDifference): boolean {
   if (difference.side === "other") {
     const isOneMore = Number(difference.found) - Number(difference.due) === 1;
     return (
@@ -45,7 +45,7 @@ export function movesAmount(group: RestoredGroup, difference: StateDifference): 
 }
 
 /** The columns of a change that may hold a quantity, the clear ones first. */
-export function quantitiesIn(group: RestoredGroup, change: StateChange): readonly string[] {
+export function quantitiesIn(group: RouteGroup, change: StateChange): readonly string[] {
   const numbers = numbersOfRow(group, change);
   return (["quantity", "unclear"] as const).flatMap((sense) =>
     numbers.flatMap((one) => (one.sense === sense ? one.column : [])),
@@ -59,19 +59,19 @@ export function amountOfCall({ cells }: StateChange): string | undefined {
 }
 
 /** Its two values are numbers, and the schema does not call them ids. */
-export function isOtherNumber({ restored }: RestoredGroup, difference: StateDifference): boolean {
+export function isOtherNumber({ restored }: RouteGroup, difference: StateDifference): boolean {
   if (difference.side !== "other" || !isNumeric(difference.found) || !isNumeric(difference.due)) return false;
   return restored.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
 }
 
 /** The schema or the request says that this column holds a quantity, whatever its value is. */
-export function isKnownQuantity({ restored }: RestoredGroup, site: string): boolean {
+export function isKnownQuantity({ restored }: RouteGroup, site: string): boolean {
   const { type, fields = [] } = restored.evidence?.numbers[site] ?? {};
   return type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
 }
 
 /** What one cell is, by itself. */
-function senseOfCell(group: RestoredGroup, change: StateChange, column: string, value: string | null): Sense {
+function senseOfCell(group: RouteGroup, change: StateChange, column: string, value: string | null): Sense {
   const { evidence, varying } = group.restored;
   const site = `${change.place}.${column}`;
   const { type, isKnownId, fields = [] } = evidence?.numbers[site] ?? {};
@@ -89,7 +89,7 @@ function senseOfCell(group: RestoredGroup, change: StateChange, column: string, 
   return mayBeId || Number(value) <= SMALL_NUMBER_MAX || HTTP_STATUS.test(value) ? "unclear" : "quantity";
 }
 
-function numbersIn(group: RestoredGroup, difference: StateDifference) {
+function numbersIn(group: RouteGroup, difference: StateDifference) {
   const { change, column = "" } = difference;
   // A period that is extended counts as a number that moves.
   const isMoved = isOtherNumber(group, difference) || change.times?.[column] !== undefined;
@@ -102,31 +102,31 @@ function numbersIn(group: RestoredGroup, difference: StateDifference) {
 }
 
 /** A row with a document has hundreds of cells, and each of its differences asks for them. */
-const numbersOfRows = onceFor((group: RestoredGroup) =>
+const numbersOfRows = onceFor((group: RouteGroup) =>
   onceFor((change: StateChange) =>
     Object.entries(change.cells).flatMap(([column, value]) => numberOf(group, change, column, value)),
   ),
 );
 
-function numbersOfRow(group: RestoredGroup, change: StateChange) {
+function numbersOfRow(group: RouteGroup, change: StateChange) {
   return numbersOfRows(group)(change);
 }
 
-function numberOf(group: RestoredGroup, change: StateChange, column: string, value: string | null) {
+function numberOf(group: RouteGroup, change: StateChange, column: string, value: string | null) {
   const sense = senseOfCell(group, change, column, value);
   const { fields = [] } = group.restored.evidence?.numbers[`${change.place}.${column}`] ?? {};
   return sense === "none" ? [] : [{ sense, column, isRequested: fields.some(isNamedAsQuantity) }];
 }
 
 /** A deleted row has no cells in the history, so the new rows of its table stand for it. */
-function numbersOfTable(group: RestoredGroup, place: string) {
+function numbersOfTable(group: RouteGroup, place: string) {
   return Object.keys(group.restored.evidence?.numbers ?? {})
     .filter((site) => site.startsWith(`${place}.`) && !site.includes("/", place.length) && isKnownQuantity(group, site))
     .map((column) => ({ sense: "quantity", column, isRequested: true }) as const);
 }
 
 /** A stored request or response repeats numbers that the request also writes to a column. */
-function isCopy(group: RestoredGroup, value: string): boolean {
+function isCopy(group: RouteGroup, value: string): boolean {
   return sizesIn(writesOnce(group)).has(Math.abs(Number(value)));
 }
 

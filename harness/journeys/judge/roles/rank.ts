@@ -1,7 +1,7 @@
 /** Which of the differences of a failure does the most harm. Values decide, and a name only breaks a tie or lowers a log. */
 import { byRanks } from "../../../core/by-ranks.ts";
 import { DAMAGES, type Damage } from "../../../model/run/damage.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { isBookkeeping, isNamedAsCode, isNamedAsQuantity, isNamedAsRecord, isState, mayBeLog } from "./names.ts";
@@ -9,12 +9,12 @@ import { amountOfCall, hasClearQuantity, isOtherNumber, quantitiesIn } from "./q
 import { promisesOnce } from "./roles.ts";
 
 /** The worst first. */
-export function byHarm(group: RestoredGroup, differences: readonly StateDifference[]): readonly StateDifference[] {
+export function byHarm(group: RouteGroup, differences: readonly StateDifference[]): readonly StateDifference[] {
   const ranks = new Map(differences.map((one) => [one, ranksOf(group, one)]));
   return differences.toSorted((one, other) => byRanks(ranks.get(one) ?? [], ranks.get(other) ?? []));
 }
 
-export function damageOf(group: RestoredGroup, difference: StateDifference): Damage {
+export function damageOf(group: RouteGroup, difference: StateDifference): Damage {
   const { change, side } = difference;
   if (change.kind === "call") return amountOfCall(change) ? "wrong-amount" : "wrong-call";
   if (side === "other") return damageOfCell(group, difference);
@@ -24,7 +24,7 @@ export function damageOf(group: RestoredGroup, difference: StateDifference): Dam
 }
 
 /** The column of a new row that books an amount. A price or a goal only describes its row, unless "once" is promised. */
-export function amountIn(group: RestoredGroup, difference: StateDifference): string | undefined {
+export function amountIn(group: RouteGroup, difference: StateDifference): string | undefined {
   const { change } = difference;
   if (change.kind === "call") return amountOfCall(change);
   const columns = quantitiesIn(group, change);
@@ -32,7 +32,7 @@ export function amountIn(group: RestoredGroup, difference: StateDifference): str
   return booked ?? (promisesOnce(group) && hasClearQuantity(group, difference) ? columns[0] : undefined);
 }
 
-function damageOfCell(group: RestoredGroup, difference: StateDifference & { side: "other" }): Damage {
+function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "other" }): Damage {
   const { change, column, found, due, laterBy } = difference;
   if (isState(column)) return "undone-state";
   if (laterBy !== undefined) return "wrong-amount";
@@ -42,7 +42,7 @@ function damageOfCell(group: RestoredGroup, difference: StateDifference & { side
   return change.kind === "update" && !isText && !isBookkeeping(column) ? "undone-state" : "other";
 }
 
-function ranksOf(group: RestoredGroup, difference: StateDifference): readonly number[] {
+function ranksOf(group: RouteGroup, difference: StateDifference): readonly number[] {
   const { change, column = "" } = difference;
   const { route, evidence } = group.restored;
   const size = difference.side === "other" ? Math.abs(Number(difference.found) - Number(difference.due)) : 0;

@@ -4,7 +4,7 @@
  */
 
 import { senseOfTable } from "../../../judge/footprints/usual-names.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import { isListedIn } from "../differences.ts";
@@ -19,7 +19,7 @@ export interface Role {
 }
 
 /** Undefined: it is an effect. `isOnce`: a request that promises "once" takes part. */
-export function roleOf(group: RestoredGroup, write: StateDifference, isOnce = promisesOnce(group)): Role | undefined {
+export function roleOf(group: RouteGroup, write: StateDifference, isOnce = promisesOnce(group)): Role | undefined {
   if (write.change.kind === "call") return undefined;
   const source = group.restored.evidence ? "experiment" : "name";
   if (isKeyRecord(group, write)) return { kind: "keys", source };
@@ -31,24 +31,24 @@ export function roleOf(group: RestoredGroup, write: StateDifference, isOnce = pr
   return isListedIn(logs, write) && !isOnlyEffect(group, write) ? { kind: "log", source: "snapshot" } : undefined;
 }
 
-export function promisesOnce({ name, restored }: RestoredGroup): boolean {
+export function promisesOnce({ name, restored }: RouteGroup): boolean {
   return name in restored.onceBy;
 }
 
 /** The role covers only the column of this write, and not its whole table. */
-export function isColumnRole({ restored }: RestoredGroup, write: StateDifference, { kind }: Role): boolean {
+export function isColumnRole({ restored }: RouteGroup, write: StateDifference, { kind }: Role): boolean {
   const tables = kind === "request-log" ? restored.ofEachRequest : restored.snapshot?.logs;
   if (kind === "keys" || kind === "cache" || isListed(tables ?? [], { table: write.change.place })) return false;
   return tables !== undefined || !isNamedAsRecord(write.change.place);
 }
 
 /** For the repeat of a route that runs again. It gets no tick, so a log needs no line in the snapshot here. */
-export function isRecord(group: RestoredGroup, write: StateDifference): boolean {
+export function isRecord(group: RouteGroup, write: StateDifference): boolean {
   return roleOf(group, write) !== undefined || (!mayHaveQuantity(group, write) && looksLikeLog(group, write));
 }
 
 /** `tables.count` includes a count of tries only if it names the column. */
-export function isCounted({ rules }: RestoredGroup, write: StateDifference): boolean {
+export function isCounted({ rules }: RouteGroup, write: StateDifference): boolean {
   return isListedIn(
     rules.count.filter((name) => !isBookkeeping(write.column ?? "") || name !== write.change.place),
     write,
@@ -56,18 +56,18 @@ export function isCounted({ rules }: RestoredGroup, write: StateDifference): boo
 }
 
 /** Its rows belong to one request or one job, so a small number there counts their tries. */
-export function countsTries({ restored: { evidence } }: RestoredGroup, { change, column = "" }: StateDifference) {
+export function countsTries({ restored: { evidence } }: RouteGroup, { change, column = "" }: StateDifference) {
   if (evidence === undefined) return isBookkeeping(column) ? "job" : undefined;
   if (evidence.polled.includes(change.place)) return "job";
   return evidence.holdsKey.includes(change.place) ? "request" : undefined;
 }
 
 /** The table shows only that a request has come. */
-export function isInbox({ restored: { evidence } }: RestoredGroup, place: string): boolean {
+export function isInbox({ restored: { evidence } }: RouteGroup, place: string): boolean {
   return isNamedAsRecord(place) || (evidence?.holdsKey.includes(place) ?? false);
 }
 
-function isKeyRecord(group: RestoredGroup, write: StateDifference): boolean {
+function isKeyRecord(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   const { evidence } = group.restored;
   if (!(evidence ? evidence.keyRecords.includes(place) : senseOfTable(place) === "keys")) return false;
@@ -77,7 +77,7 @@ function isKeyRecord(group: RestoredGroup, write: StateDifference): boolean {
   return !hasClearQuantity(group, row) && hasOtherEffect(group, place);
 }
 
-function isCache(group: RestoredGroup, write: StateDifference): boolean {
+function isCache(group: RouteGroup, write: StateDifference): boolean {
   const { place, expires } = write.change;
   const { evidence, route } = group.restored;
   if (!(evidence ? evidence.caches.includes(place) : expires && !mayHaveQuantity(group, write))) return false;
@@ -86,7 +86,7 @@ function isCache(group: RestoredGroup, write: StateDifference): boolean {
   return route.startsWith("GET ") || hasOtherEffect(group, place);
 }
 
-function isRequestLog(group: RestoredGroup, write: StateDifference): boolean {
+function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   const { ofEachRequest = [], route } = group.restored;
   if (senseOfTable(place) === "effect") return false;
@@ -97,7 +97,7 @@ function isRequestLog(group: RestoredGroup, write: StateDifference): boolean {
 }
 
 /** Another write shows what the request did. */
-function hasOtherEffect(group: RestoredGroup, besides: string): boolean {
+function hasOtherEffect(group: RouteGroup, besides: string): boolean {
   const { ofEachRequest = [], evidence } = group.restored;
   const records = [besides, ...ofEachRequest, ...(evidence?.keyRecords ?? [])];
   return writesOnce(group).some(({ place, expires }) => !expires && !records.includes(place));

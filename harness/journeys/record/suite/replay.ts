@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { request as httpRequest } from "node:http";
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../../core/fail.ts";
-import type { RouteGap } from "../../../model/run/restored.ts";
+import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { Stage } from "../../../runner/stage.ts";

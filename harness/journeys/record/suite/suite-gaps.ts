@@ -1,6 +1,6 @@
 /** What the trials of a suite leave out. Such a route has a line with its reason, and keeps no other route from a pass. */
 import { grouped } from "../../../core/grouped.ts";
-import type { RouteGap } from "../../../model/run/restored.ts";
+import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import type { RestorableTarget } from "../../play/restorable-target.ts";

@@ -8,7 +8,7 @@ import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import type { RestoredRun } from "../../play/route-run.ts";
+import type { RouteRun } from "../../play/route-run.ts";
 import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
 import { join } from "../journey-route.ts";
 import { effectAlone } from "../key-trials.ts";
@@ -63,7 +63,7 @@ export async function longPayload(route: KeyedRoute): Promise<HttpRequest | unde
   return undefined;
 }
 
-const invalidPayloads = onceFor((_: RestoredRun) => ({}) as { found?: Promise<HttpRequest | undefined> });
+const invalidPayloads = onceFor((_: RouteRun) => ({}) as { found?: Promise<HttpRequest | undefined> });
 
 export function invalidPayload(route: KeyedRoute): Promise<HttpRequest | undefined> {
   const find = async (): Promise<HttpRequest | undefined> => {
@@ -96,7 +96,7 @@ export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<bool
 }
 
 /** The writes and calls before the response, those of the effect first. The key is likely to be claimed by then. */
-export async function holdPoints(run: RestoredRun): Promise<readonly HandlerPoint[]> {
+export async function holdPoints(run: RouteRun): Promise<readonly HandlerPoint[]> {
   const { points } = await handlerOf(run, run.name);
   const held = points.filter(({ at }) => at.statement && !at.isLate && !at.isImplicit && at.kind !== "read");
   const effect = await effectPoint(run);
@@ -104,7 +104,7 @@ export async function holdPoints(run: RestoredRun): Promise<readonly HandlerPoin
 }
 
 /** The first write or call that is no record of a key and no log. */
-export async function effectPoint(run: RestoredRun): Promise<HandlerPoint | undefined> {
+export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefined> {
   const { points, trial } = await run.plays.of([run.name]);
   const { records } = run;
   const effects = trial.end.changes.filter(({ place }) => !records.includes(place));
@@ -121,7 +121,7 @@ export async function effectPoint(run: RestoredRun): Promise<HandlerPoint | unde
 }
 
 /** The gate does not hear the calls to Idemproof's processor, so those may come before any point. */
-export async function mayCallFirst(run: RestoredRun, { kind }: HandlerPoint): Promise<boolean> {
+export async function mayCallFirst(run: RouteRun, { kind }: HandlerPoint): Promise<boolean> {
   const { points, trial } = await run.plays.of([run.name]);
   const isUnheard =
     trial.end.changes.some((one) => one.kind === "call") && points.every(({ at }) => at.kind !== "call");

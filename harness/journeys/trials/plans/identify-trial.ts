@@ -1,7 +1,7 @@
 /** Gives a trial on a checkpoint its identity. Unlike the words of a plan, these names never change. */
 import { type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
-import type { RestoredRoute } from "../../../model/run/route-facts.ts";
+import type { RouteFacts } from "../../../model/run/route-facts.ts";
 import { raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
 import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
@@ -15,7 +15,7 @@ const POINTS = {
   response: "the response to",
 };
 
-export function identityOf(plan: TrialPlan, restored: Pick<RestoredRoute, "route" | "requests">): TrialIdentity {
+export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" | "requests">): TrialIdentity {
   const { kind, start, steps } = plan;
   const [step] = steps;
   const sent = steps.flatMap(membersIn);

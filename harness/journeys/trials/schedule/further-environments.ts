@@ -5,7 +5,7 @@
 import { availableParallelism } from "node:os";
 import { messageOf } from "../../../core/fail.ts";
 import { until } from "../../../environment/until.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../../runner/trace/trial-traces.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
@@ -31,7 +31,7 @@ export class FurtherEnvironments {
   readonly #runs: (Promise<unknown> | undefined)[] = [];
   readonly #starting = new Set<AbortController>();
   readonly #all = new AbortController();
-  readonly #records = new Map<JourneyRun, () => readonly RestoredGroup[]>();
+  readonly #records = new Map<JourneyRun, () => readonly RouteGroup[]>();
 
   constructor(first: JourneyRun, isQuick: boolean) {
     this.#first = first;
@@ -64,7 +64,7 @@ export class FurtherEnvironments {
   }
 
   /** What they have recorded so far. */
-  get groups(): readonly RestoredGroup[] {
+  get groups(): readonly RouteGroup[] {
     return [...this.#records.values()].flatMap((records) => records());
   }
 

@@ -10,7 +10,7 @@ import type { TrialTools } from "../../../runner/trials/trial.ts";
 import type { Checkpoint } from "../../play/checkpoint.ts";
 import { CleanPlays } from "../../play/clean-plays.ts";
 import type { RestorableTarget } from "../../play/restorable-target.ts";
-import { RestoredRun } from "../../play/route-run.ts";
+import { RouteRun } from "../../play/route-run.ts";
 import { findWriters, type Writer } from "../../record/find-writers.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
@@ -187,7 +187,7 @@ export class JourneyRun {
     const { request, plays, isRefused = false } = writer;
     const all = request.routeInSuite ? [request] : recorded;
     const facts = await factsOf(writer, all, this.name, this.#roles);
-    const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));
+    const run = new RouteRun(plays, facts, this.agenda.findingsOf(request.name));
     return { request, run, all, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
   }
 

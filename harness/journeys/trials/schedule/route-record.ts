@@ -1,6 +1,6 @@
 /** What the history gets about one route of a journey. */
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
-import type { RestoredGroup } from "../../../model/run/related.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { tablesIn } from "../../play/checkpoint.ts";
@@ -13,7 +13,7 @@ const MISSED_JOB =
   "most trials did not reach its job. Let the worker poll at least once a second in tests, without a backoff";
 
 /** `isWhole`: the route was meant to get all phases. */
-export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RestoredGroup {
+export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RouteGroup {
   const { run, all } = route;
   const key = journey.agenda.keyChecks.of(route);
   const { secrets, running, target } = journey.tools.stage;
@@ -67,7 +67,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
 }
 
 /** Adds what another environment has recorded about the same route. */
-export function joinedRecords(own: RestoredGroup, other: RestoredGroup): RestoredGroup {
+export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
   return {
     ...own,
     members: [...new Set([...own.members, ...other.members])],

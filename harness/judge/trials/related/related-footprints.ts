@@ -1,14 +1,13 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 
 import { grouped } from "../../../core/grouped.ts";
-import { callQuestions, routeQuestions } from "../../../journeys/judge/repeat-question.ts";
-import { routeFootprints, routeObstacles } from "../../../journeys/judge/route-notes.ts";
-import { routeTallies } from "../../../journeys/judge/route-tallies.ts";
 import type { Footprints, Question, WatchedTables } from "../../../model/run/footprint.ts";
-import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../../../model/run/related.ts";
+import { echoesSetup, isScheduledPair, type RelatedGroup } from "../../../model/run/related.ts";
+import { isRouteGroup } from "../../../model/run/route-group.ts";
 import { gapsIn } from "../../../model/run/watch-gaps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { keyQuestion } from "../../evidence/calls/key-question.ts";
+import type { JourneyJudge } from "../../journey-judge.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
@@ -18,19 +17,22 @@ import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 /** Further names are left out of a sentence. */
 const NAMED_MAX = 8;
 
-export function relatedFootprints(groups: readonly RelatedGroup[]): Footprints {
-  const all = groups.filter((group) => !isRestored(group)).map(evidenceOf);
-  const routes = groups.filter(isRestored);
+export function relatedFootprints(groups: readonly RelatedGroup[], journeys?: JourneyJudge): Footprints {
+  const all = groups.filter((group) => !isRouteGroup(group)).map(evidenceOf);
+  const routes = groups.filter(isRouteGroup);
   const tallies = new Map([
     ...all.flat().flatMap((evidence) => [...talliesOf(evidence)]),
-    ...routes.flatMap(routeTallies),
+    ...routes.flatMap((route) => [...(journeys?.tallies(route) ?? [])]),
   ]);
-  const obstacles = [...all.flatMap(obstaclesOf), ...new Set(routes.flatMap(routeObstacles))];
+  const obstacles = [
+    ...all.flatMap(obstaclesOf),
+    ...new Set(routes.flatMap((route) => journeys?.obstacles(route) ?? [])),
+  ];
   return { tallies, executions: null, isNamed: false, obstacles };
 }
 
-export function relatedTables(given: readonly RelatedGroup[]): WatchedTables {
-  const [routes, groups] = [given.filter(isRestored), given.filter((group) => !isRestored(group))];
+export function relatedTables(given: readonly RelatedGroup[], journeys?: JourneyJudge): WatchedTables {
+  const [routes, groups] = [given.filter(isRouteGroup), given.filter((group) => !isRouteGroup(group))];
   const all = groups.flatMap(evidenceOf);
   const footprints = all.flatMap((evidence) =>
     evidence.measures.flatMap((measure) => {
@@ -47,14 +49,14 @@ export function relatedTables(given: readonly RelatedGroup[]): WatchedTables {
   const blindSpots = [...undecided, ...(isEmpty ? groups.map(evidenceOf).flatMap(obstaclesOf) : [])];
   const distinct = [
     ...grouped(
-      [...footprints, ...routes.flatMap(routeFootprints)],
+      [...footprints, ...routes.flatMap((route) => journeys?.footprints(route) ?? [])],
       ({ operation, name }) => `${operation} ${name}`,
     ).values(),
   ];
   const warnings = [
     ...groups.flatMap(keyQuestions),
-    ...routes.flatMap(routeQuestions),
-    ...routes.flatMap(callQuestions),
+    ...routes.flatMap((route) => journeys?.repeatQuestions(route) ?? []),
+    ...routes.flatMap((route) => journeys?.callQuestions(route) ?? []),
   ];
   return { tables, footprints: distinct.map(([first]) => first), omitted, gaps: gapsIn(groups), warnings, blindSpots };
 }

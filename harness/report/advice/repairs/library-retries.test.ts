@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../../api/reports/run-report.ts";
 import { HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
-import { reportOf } from "../../make-report.ts";
 import { toldCauses } from "../../reporters/failures/told-causes.ts";
 
 function step(at: number, text: string, result = "ok"): TracedStatement {

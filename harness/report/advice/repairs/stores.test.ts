@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../../api/reports/run-report.ts";
 import { HistorySketch, lost } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import type { Event } from "../../../model/run/event.ts";
-import { reportOf } from "../../make-report.ts";
 import { toldCauses } from "../../reporters/failures/told-causes.ts";
 
 const KEYED = { key: "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01" };

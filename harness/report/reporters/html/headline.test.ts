@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
+import { reportOf } from "../../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import { storiesOf } from "../../failures/make-story.ts";
-import { reportOf } from "../../make-report.ts";
 import { htmlReport } from "./report-page.tsx";
 
 /** The headline and the sentences below it. */

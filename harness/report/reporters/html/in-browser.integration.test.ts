@@ -5,13 +5,13 @@ import { pathToFileURL } from "node:url";
 import { AxeBuilder } from "@axe-core/playwright";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { reportOf } from "../../../api/reports/run-report.ts";
 import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import { storiesOf } from "../../failures/make-story.ts";
-import { reportOf } from "../../make-report.ts";
 import { htmlReport } from "./report-page.tsx";
 
 const executablePath = chromiumPath();

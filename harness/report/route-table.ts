@@ -1,0 +1,78 @@
+/** Makes the table of routes. Every view shows it, and decides nothing itself. */
+
+import { grouped } from "../core/grouped.ts";
+import type { Judgement } from "../judge/judge.ts";
+import type { RouteGap } from "../model/run/route-facts.ts";
+import { type RouteGroup, routeGroupsIn } from "../model/run/route-group.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
+import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
+import { routesBeside } from "../model/target/untested.ts";
+import type { JourneyReport } from "./journey-report.ts";
+import { operationRows } from "./operation-rows.ts";
+import type { Report } from "./report.ts";
+import { type ReportedRoute, testedAmong } from "./reported-route.ts";
+
+const UNREACHED = "not tested: no journey reaches it";
+const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared", "trials"] as const;
+const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
+
+export function routesIn(
+  judgement: Judgement,
+  report: Report,
+  journeys: JourneyReport,
+): Pick<Report, "routes" | "testedRoutes"> {
+  const { run, scenarios } = judgement.history;
+  if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
+  const groups = routeGroupsIn(scenarios);
+  const rows = run?.groupKinds?.includes("journey")
+    ? journeys.rows(judgement, report)
+    : operationRows(judgement, report);
+  const reason = "not tested: it is in `untested` of the target file";
+  const untested = (run?.untested ?? []).map(
+    (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
+  );
+  const ofSuites = groups.flatMap(({ restored }) => restored.suiteGaps ?? []).map(gapRowOf);
+  const routes = joinedRoutes([...rows, ...untested, ...ofSuites, ...unreachedRows(groups, run?.untested ?? [])]);
+  const hasSuite = groups.some(({ restored }) => restored.suiteGaps);
+  return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
+}
+
+function gapRowOf({ route, reason }: RouteGap): ReportedRoute {
+  return { route, result: "skip", reason: `not tested: ${reason}`, operations: [] };
+}
+
+function unreachedRows(groups: readonly RouteGroup[], listed: readonly string[]): readonly ReportedRoute[] {
+  const [first = [], ...others] = groups.flatMap(({ restored: { unreached } }) => (unreached ? [unreached] : []));
+  return first
+    .filter(
+      (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
+    )
+    .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
+}
+
+/** The rows of one route become one, with the worst result. */
+export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
+  const withBraces = (route: string): string => route.replace(/\/:(\w+)/g, "/{$1}");
+  const reached = rows.flatMap(({ route, operations }) => (operations.length > 0 ? withBraces(route) : []));
+  const isListed = ({ route, operations }: ReportedRoute): boolean =>
+    operations.length > 0 || routesBeside(reached, [withBraces(route)]).length > 0;
+  const rankOf = ({ result, repeat }: ReportedRoute): number =>
+    2 * WORST_FIRST.indexOf(result === "skip" && repeat ? "without-tick" : result) + Number(isSafeRepeat(repeat));
+  const isUntested = ({ result, repeat }: ReportedRoute): number => Number(result === "skip" && !repeat);
+  return [
+    ...grouped(
+      rows.filter(isListed).sort((one, other) => isUntested(one) - isUntested(other)),
+      ({ route }) => route,
+    ).values(),
+  ].map((same) => {
+    const worst = same.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
+    const lists = LISTS.flatMap((field) => {
+      const items = same.flatMap((one): readonly unknown[] => one[field] ?? []);
+      const distinct = [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+      return distinct.length > 0 || field === "operations" ? [[field, distinct]] : [];
+    });
+    const others = Object.entries(worst).filter(([field]) => !LISTS.some((one) => one === field));
+    const key = same.flatMap((one) => (one.key ? [["key", one.key]] : [])).slice(0, 1);
+    return Object.fromEntries([...others, ...key, ...lists]);
+  });
+}
