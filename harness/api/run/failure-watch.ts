@@ -2,9 +2,11 @@
  * Judges each scenario of a run when it has finished. It names a failure as soon as that is certain, and with `--bail`
  * it then ends the run. The verdict still comes from the whole history alone.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
 import { extended } from "../../judge/extended.ts";
 import { weight } from "../../judge/finding.ts";
@@ -148,7 +150,9 @@ export class FailureWatch implements ScenarioWatch {
     if (this.#isOver) return undefined;
     const run = this.#record.history();
     const own = run.scenarios.flatMap((one) => (one.scenario.id === id ? extended(one, { related: [group] }) : []));
-    return this.#record.judged(run, withFootprints({ ...run, scenarios: own }).scenarios)[0];
+    // The first route of a journey is not in the record yet.
+    const { scenarios } = withJourneyJudge({ ...run, scenarios: own });
+    return this.#record.judged(run, withFootprints({ ...run, scenarios }).scenarios)[0];
   }
 
   #lookInTurn(stage: Stage): Promise<Micros> {
