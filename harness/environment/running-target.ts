@@ -97,6 +97,8 @@ export interface RunningTarget {
 
 interface LateLinks {
   readonly fetching: Promise<unknown>;
+  /** How far the download or the build is. */
+  fetchState(): string;
   /** Resolves to the same target with its links, or with the reason why they are lacking. Call it once. */
   open(): Promise<RunningTarget>;
 }

@@ -60,8 +60,10 @@ export class FaultyQueue {
     lateLinks.fetching.then(stop, stop);
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, role);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
-    if (isFetching) progress.step("network faults cannot run before Toxiproxy is ready");
-    while (isFetching && !stage.signal.aborted) await sleep(LOOK_EVERY_MS);
+    while (isFetching && !stage.signal.aborted) {
+      progress.waiting?.(`network faults wait for Toxiproxy: ${lateLinks.fetchState()}`);
+      await sleep(LOOK_EVERY_MS);
+    }
     return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
   }
 

@@ -3,6 +3,8 @@ export interface Progress {
   /** `withinMs`: the longest time that it can take, if that is known. */
   step(text: string, withinMs?: number): void;
   scenario(number: number, of: number, title: string): void;
+  /** Called often while the run waits. The text says for what, and how far that is. */
+  waiting?(text: string): void;
   /** Called often during a long computation. `share`: how much of it is done, from 0 to 1. */
   computing?(text: string, share: number): void;
   /** A scenario has failed, and the report will say so. */

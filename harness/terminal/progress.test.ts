@@ -26,8 +26,8 @@ test("a log gets each fifth of a run, and a line after a silence", () => {
     "starting\n",
     ...[1, 11, 21, 31, 41].flatMap((number) => [
       `[${number}/50] title\n`,
-      `still running: [${number + 4}/50] title\n`,
-      `still running: [${number + 9}/50] title\n`,
+      `still running after ${number * 6 + 24} s: [${number + 4}/50] title\n`,
+      `still running after ${number * 6 + 54} s: [${number + 9}/50] title\n`,
     ]),
   ]);
 });
@@ -44,7 +44,7 @@ test.each(["0", "1"])("a log with an interval gets lines during one long step (v
   progress.step("judging");
   vi.advanceTimersByTime(11_000);
   progress.end();
-  expect(lines).toEqual(["judging\n", "still running: judging\n", "still running: judging\n"]);
+  expect(lines).toEqual(["judging\n", "still running after 5 s: judging\n", "still running after 10 s: judging\n"]);
 });
 
 test("a failure keeps its line, in a log and above the bar, and cannot control the terminal", () => {
@@ -81,8 +81,22 @@ test("a log says how much is left of a long wait and of a long computation, and 
   expect(lines).toEqual([
     "starting",
     "waiting: at most 45 s left",
-    "still running: waiting: at most 15 s left",
+    "still running after 30 s: waiting: at most 15 s left",
     "judging: 40 % done",
     "judging: 80 % done",
   ]);
+});
+
+test("a log says what the run waits for and how far that is, and repeats no line", () => {
+  vi.useFakeTimers();
+  vi.stubEnv("IDEMPROOF_VERBOSE", "0");
+  const lines: string[] = [];
+  const progress = progressOn({ columns: 80, write: (text) => lines.push(text.trim()) });
+  for (let second = 0; second < 90; second += 1) {
+    progress.waiting(`${Math.min(second, 20)} packages`);
+    vi.advanceTimersByTime(1_000);
+  }
+  progress.end();
+  const beats = [50, 80].map((seconds) => `still running after ${seconds} s: 20 packages`);
+  expect(lines).toEqual(["0 packages", "10 packages", "20 packages", ...beats]);
 });

@@ -43,6 +43,9 @@ function barOn(stream: Stream): ShownProgress {
   return {
     step: (text, withinMs) => show(countdown(text, withinMs), withinMs !== undefined),
     scenario: (number, of, title) => show(() => `${barOf((number - 1) / of)} ${number}/${of} ${title}`),
+    waiting: (text) => {
+      if (text !== drawn) show(() => text);
+    },
     computing: (text, share) => {
       const line = `${barOf(share)} ${shareText(text, share)}`;
       if (line !== drawn) show(() => line);
@@ -59,6 +62,8 @@ function barOn(stream: Stream): ShownProgress {
 function heartbeat(print: (text: string) => void, everyMs: number, printsAll: boolean): ShownProgress {
   let latest: Line | undefined;
   let lastPart = -1;
+  let waitedFor: string | undefined;
+  const startedAt = Date.now();
   /** When the latest step began, or had its latest line. */
   let toldAt = Date.now();
   let timer: NodeJS.Timeout | undefined;
@@ -69,7 +74,8 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
       print(line());
       timer?.refresh();
     }
-    timer ??= setInterval(() => print(`still running: ${latest?.()}`), everyMs).unref();
+    const beat = () => print(`still running after ${Math.round((Date.now() - startedAt) / 1000)} s: ${latest?.()}`);
+    timer ??= setInterval(beat, everyMs).unref();
   };
   return {
     step: (text, withinMs) => note(countdown(text, withinMs), latest === undefined || (withinMs ?? 0) > LONG_STEP_MS),
@@ -77,6 +83,12 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
       const part = Math.floor(((number - 1) / of) * PARTS);
       note(() => `[${number}/${of}] ${title}`, part > lastPart);
       lastPart = Math.max(lastPart, part);
+    },
+    waiting: (text) => {
+      const isDue = waitedFor === undefined || Date.now() - toldAt >= LONG_STEP_MS;
+      if (text === waitedFor || !isDue) return;
+      waitedFor = text;
+      note(() => text, true);
     },
     // No timer fires while the process computes.
     computing: (text, share) => {

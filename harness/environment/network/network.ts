@@ -18,6 +18,8 @@ export interface Network {
   readonly ended: () => string | null;
   /** Toxiproxy is being downloaded or built. */
   readonly fetching?: Promise<Found>;
+  /** How far that is. */
+  readonly fetchState?: () => string;
 }
 
 type Found = { readonly toxiproxy: Toxiproxy } | { readonly lacking: string };
@@ -30,7 +32,11 @@ export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promi
   return new Promise((resolve, reject) => {
     let toxiproxy: Toxiproxy | null = null;
     const ended = (): string | null => toxiproxy?.ended() ?? null;
-    const fetching = find(reaper, options, () => resolve({ links: new Links(null), state: "there", ended, fetching }));
+    let latest = "";
+    const fetching = find(reaper, options, (fetchState) => {
+      latest = fetchState;
+      resolve({ links: new Links(null), state: "there", ended, fetching, fetchState: () => latest });
+    });
     fetching.then((found) => {
       if ("lacking" in found) return resolve({ ...NO_NETWORK, state: found });
       toxiproxy = found.toxiproxy;
@@ -49,7 +55,7 @@ export async function completed({ fetching, ...network }: Network): Promise<Netw
 }
 
 /** Without Toxiproxy a run still runs the scenarios that need no links. */
-async function find(reaper: Reaper, options: EnvironmentOptions, onFetch: () => void): Promise<Found> {
+async function find(reaper: Reaper, options: EnvironmentOptions, onFetch: (state: string) => void): Promise<Found> {
   const { toxiproxy: backend, logs, over } = options;
   const signal = over === undefined ? options.signal : AbortSignal.any([options.signal, over]);
   const choice = backend?.kind === "url" ? backend.url : backend?.kind;

@@ -1,4 +1,5 @@
 /** Builds the pinned server with Go. Its version is then "git", because only releases set it when they link. */
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { withTimeLimit } from "../../burst/time-limit.ts";
 import { unlessAborted } from "../abort.ts";
@@ -10,13 +11,17 @@ import { TOXIPROXY_VERSION } from "./server.ts";
 const PACKAGE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${TOXIPROXY_VERSION}`;
 /** A build takes half a minute on two cores, and longer beside scenarios or over a slow line. */
 const BUILD_MS = 600_000;
+/** With an empty build cache. The number differs a little between versions of Go. */
+const PACKAGES_MAX = 300;
+const TELL_EVERY_MS = 1_000;
 
 /** Returns the path of the server in the directory. */
-export async function build(directory: string, { reaper, logs, env, secrets, signal }: StartContext): Promise<string> {
+export async function build(directory: string, context: StartContext): Promise<string> {
+  const { reaper, logs, env, secrets, signal, onFetch } = context;
   // The reaper runs the build, and ends it with the run.
   const go = await reaper.start({
     file: "go",
-    args: ["install", PACKAGE],
+    args: ["install", "-v", PACKAGE],
     // As releases are built. Go then needs no C compiler.
     env: { ...env, GOBIN: directory, CGO_ENABLED: "0" },
     directory: "/",
@@ -26,6 +31,13 @@ export async function build(directory: string, { reaper, logs, env, secrets, sig
   });
   // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
   await giveLowestPriority(go.pid);
+  const tell = async (): Promise<void> => {
+    // With `-v`, Go prints the name of each package that it compiles. The log may not exist yet.
+    const packages = (await readFile(go.log, "utf8").catch(() => "")).match(/^\S+$/gm)?.length ?? 0;
+    onFetch?.(`building it with Go, once (${packages} of at most ${PACKAGES_MAX} packages)`);
+  };
+  await tell();
+  const timer = setInterval(tell, TELL_EVERY_MS);
   try {
     const exit = await withTimeLimit(unlessAborted(signal, go.exited), BUILD_MS);
     if (exit === null) throw new Error(`the build took longer than ${BUILD_MS / 1_000} s`);
@@ -33,6 +45,7 @@ export async function build(directory: string, { reaper, logs, env, secrets, sig
     if (exit.code !== 0) throw new Error(`the build failed; its last lines:\n${await lastLines(go.log)}`);
     return join(directory, "server");
   } finally {
+    clearInterval(timer);
     await go.signal("SIGKILL");
   }
 }

@@ -31,6 +31,7 @@ export async function startInDocker(context: StartContext): Promise<ToxiproxySer
   const image = imageIn(context.env);
   if (!(await isPresent(context, image))) {
     context.onStep(`pulling ${image}, once`);
+    context.onFetch?.(`pulling ${image}, once`);
     await docker(context, PULL_MS, "pull", "--quiet", image);
   }
   return launch(context, {

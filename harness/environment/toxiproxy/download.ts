@@ -37,7 +37,7 @@ export async function download(directory: string, releases: Releases, context: S
   const expected = releases.sha256[machine];
   if (expected === undefined) throw new Error(`no release is pinned for ${machine}`);
   const name = `toxiproxy_${TOXIPROXY_VERSION}_${machine.replace("-", "_").replace("x64", "amd64")}.tar.gz`;
-  const bytes = await fetched(`${releases.url}/${name}`, context.signal);
+  const bytes = await fetched(`${releases.url}/${name}`, context);
   const found = createHash("sha256").update(bytes).digest("hex");
   if (found !== expected) throw new Error(`${name} is not the pinned one: SHA-256 ${found}, expected ${expected}`);
   const archive = join(directory, name);
@@ -47,7 +47,7 @@ export async function download(directory: string, releases: Releases, context: S
   return join(directory, SERVER);
 }
 
-async function fetched(url: string, signal: AbortSignal): Promise<Buffer> {
+async function fetched(url: string, { signal, onFetch }: StartContext): Promise<Buffer> {
   const limit = AbortSignal.timeout(DOWNLOAD_MS);
   try {
     const response = await fetch(url, { signal: AbortSignal.any([signal, limit]) });
@@ -58,6 +58,7 @@ async function fetched(url: string, signal: AbortSignal): Promise<Buffer> {
       size += piece.byteLength;
       if (size > ARCHIVE_BYTES_MAX) throw new Error(`it has more than ${ARCHIVE_BYTES_MAX} bytes`);
       pieces.push(piece);
+      onFetch?.(`downloading it, once (${(size / 1e6).toFixed(1)} of about 10 MB)`);
     }
     return Buffer.concat(pieces);
   } catch (error) {

@@ -19,7 +19,7 @@ export interface StartContext {
   readonly secrets: readonly string[];
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
-  readonly onFetch?: (() => void) | undefined;
+  readonly onFetch?: ((state: string) => void) | undefined;
 }
 
 export interface Launch {

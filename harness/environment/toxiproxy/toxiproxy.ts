@@ -22,8 +22,8 @@ export interface ToxiproxyOptions extends ServerOptions {
   readonly choice?: string | undefined;
   /** Called with what the run waits for, for the progress line. */
   readonly onStep: (step: string) => void;
-  /** Called when the machine has no server, so that getting one will take a while. */
-  readonly onFetch?: () => void;
+  /** Called when the machine has no server, so that getting one will take a while. Called again as that goes on. */
+  readonly onFetch?: (state: string) => void;
 }
 
 /** Where to look for a server. Tests replace both. */
@@ -117,7 +117,7 @@ function waysTo(context: StartContext, releases: Releases): readonly Way[] {
     {
       advice: `let this machine download it once, from its release page or from a mirror in ${RELEASES_VARIABLE}`,
       start: async () => {
-        context.onFetch?.();
+        context.onFetch?.("downloading it, once");
         onStep(`downloading Toxiproxy ${TOXIPROXY_VERSION} (10 MB), once`);
         const downloaded = await cache(reaper, cached, (directory) => download(directory, releases, context));
         return startFile(downloaded, "downloaded", context);
