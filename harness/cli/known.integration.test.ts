@@ -47,7 +47,7 @@ test("after `known --save`, the same failure passes, and another one with the sa
   expect((await command("known", "--save")).stdout).toContain("POST /tips with its key with another amount");
   expect(await readFile(join(directory, "target.yaml"), "utf8")).toContain(`${TARGET}known: known.json`);
   const accepted = await command("check", "reports/latest");
-  expect([accepted.code, accepted.stdout]).toEqual([0, expect.stringContaining("PASS  no new failure, 1 known")]);
+  expect([accepted.code, accepted.stdout]).toEqual([0, expect.stringContaining("; no new failure, 1 known")]);
 
   const worse = await run("none", "--bail");
   expect([worse.code, worse.stdout]).toEqual([1, expect.stringMatching(/^new: .* another waiter/m)]);

@@ -31,7 +31,7 @@ export function givenTraffic(
   if ((options.url ?? partial?.value["urls"]) !== undefined)
     throw new Failure(
       "usage",
-      `found ${source} and the URL of a running service, expected a service that init starts, because recorded requests really take effect: run init in its folder, or add --start '<command>'`,
+      `a test or a recording (${source}) cannot use the URL of a running service, because its requests would really take effect there. Let init start the service: run init in its folder, or add --start '<command>'`,
     );
   if (others.length > 0 || options.body !== undefined)
     throw new Failure("usage", `found ${source} and another source of requests, expected one of them`);

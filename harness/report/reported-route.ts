@@ -87,6 +87,7 @@ export const failedRoute = z.strictObject({
   isOfNewRows: z.literal(true).optional().describe("The first place has too many or too few new rows"),
   problem: z.string().describe("The headline, without the route"),
   trial: z.string(),
+  trigger: z.string().optional().describe("The trial in plain words"),
   got: z.string(),
   expected: z.string(),
   details: z.array(z.string()),

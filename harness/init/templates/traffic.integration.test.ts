@@ -66,7 +66,7 @@ test("traffic is never sent to a service that runs already", async () => {
   const directory = await temporaryFiles({ "a.http": `POST ${url}/orders` });
   const { code, stderr } = await idemproof(["init", "a.http", "--url", url, "--yes"], { directory });
   expect([code, paths]).toEqual([2, []]);
-  expect(stderr).toContain("expected a service that init starts");
+  expect(stderr).toContain("cannot use the URL of a running service");
 });
 
 test("the recording proxy refuses a request for another host", async () => {

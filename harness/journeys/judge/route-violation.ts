@@ -29,12 +29,18 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, found: Asse
     also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
-    withoutHolding && `Without holding, it happened in ${withoutHolding.failed} of ${withoutHolding.tries} tries`,
+    withoutHolding && withoutDelayText(withoutHolding),
     // A held request may block its whole process, so one replica proves nothing about a race.
     needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",
   ].flatMap((text) => text || []);
   const got = [response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
+}
+
+function withoutDelayText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {
+  return failed === 0
+    ? `It needs a forced delay: ${tries} plain races did not show it`
+    : `It needs no forced delay: ${failed} of ${tries} plain races showed it`;
 }
 
 export function routeProof(group: RouteGroup, trial: RouteTrial, found: Assessment, harm: Harm): Proof {

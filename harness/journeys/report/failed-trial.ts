@@ -1,4 +1,5 @@
 /** Reads from the record of a journey what a failed trial did, and what went wrong. */
+
 import { extended } from "../../judge/extended.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -17,6 +18,7 @@ import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
 import { damageOfTrial } from "./outcome.ts";
 import { wrongTrialOf } from "./reported-trials.ts";
 import { problemOf } from "./route-problem.ts";
+import { triggerInWords } from "./trial-words.ts";
 
 export interface FailedTrial {
   readonly group: RouteGroup;
@@ -69,6 +71,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     damage: damageOfTrial(outcome),
     problem: `${regression.length > 0 ? "was safe, now runs again: " : ""}${problemOf(outcome)}`,
     trial: words,
+    trigger: `${triggerInWords(outcome)}${words.slice(trial.words.length)}`,
     got,
     expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
     details: [...regression, ...details],

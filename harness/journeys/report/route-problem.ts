@@ -45,12 +45,10 @@ function ofUsedKey({ group, trial, keyUse }: Outcome): string {
   const name = resourceNameOf(group.restored.route.split(" ")[1] ?? "");
   const thing = name === "operation" ? "result" : name;
   switch (keyUse?.by) {
-    case "user": {
-      const [first, second] = trial.end.responses.map(({ ids }) => JSON.stringify(ids));
-      return second !== undefined && first !== second
-        ? "the second user got a success for the first user's key, and nothing was done"
-        : `the second user got the first user's ${thing}, because both sent the same key`;
-    }
+    case "user":
+      return showsFirstResult(trial)
+        ? `the second user got the first user's ${thing}, because both sent the same key`
+        : "the second user got a success for the first user's key, and nothing was done";
     case "object":
       return "the user got a success, but nothing was done, because the key was used for another object";
     case "route":
@@ -58,6 +56,14 @@ function ofUsedKey({ group, trial, keyUse }: Outcome): string {
     default:
       return `the user sent another ${keyUse?.field ?? "request"} with the same key and got a success, but nothing was done`;
   }
+}
+
+/** A replay may wrap the first response, or shorten it. So the id of the result counts at any depth. */
+function showsFirstResult({ end: { responses } }: ConfirmedTrial): boolean {
+  const [first, second] = responses.map(({ ids }) => ids && Object.entries(ids));
+  if (second === undefined || JSON.stringify(first) === JSON.stringify(second)) return true;
+  const [field = "", id] = first?.find(([name]) => /\/(uu)?id$/.test(name)) ?? first?.[0] ?? [];
+  return second.some(([name, value]) => value === id && name.endsWith(field.slice(field.lastIndexOf("/"))));
 }
 
 function whatHappened(outcome: Outcome): string {

@@ -113,7 +113,7 @@ test("two routes that lose an update at one line are one entry, with the read of
 
 test("a failure beyond the full ones has its line of code", () => {
   const others = ["a", "b", "c", "d"].map((name, index) => lostUpdate(`POST /${name}`, index + 1, 10 + index));
-  expect(briefReport(reportOfRoutes(others), PLAIN)).toMatch(/^✗ POST .d: .* at app.js:4: /m);
+  expect(briefReport(reportOfRoutes(others), PLAIN)).toMatch(/^✗ POST .d: .* at app.js:4$/m);
 });
 
 test("a long trace shows about 30 steps around the harm, and the page has all", () => {

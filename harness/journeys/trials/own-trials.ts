@@ -75,7 +75,7 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {
   if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
-  else run.omitted.add("no response was lost on its way, because Toxiproxy is not available");
+  else run.omitted.add("no response was lost on its way, because this run has no Toxiproxy");
 }
 
 export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
@@ -120,7 +120,7 @@ async function tryUnheardWrites(run: RouteRun, { member, points }: Handler, { is
   if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
   if (run.plays.tools.stage.running.controls.sqlite === undefined) {
     if (!points.some(({ at }) => at.kind === "write"))
-      run.omitted.add("no write was held or failed, because no store proxy sees the database");
+      run.omitted.add("no write was held or failed, because Idemproof cannot listen to the database");
     return;
   }
   const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));

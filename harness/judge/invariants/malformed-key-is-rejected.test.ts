@@ -19,15 +19,14 @@ test("a malformed key that was taken is a violation that says what is wrong with
     violations: [
       {
         kind: "not-refused",
-        message:
-          "a1 (201) was sent to create with a key longer than the contract allows and was not refused as promised",
+        message: "a1 (201) had a key longer than the contract allows, and was not refused as promised",
         expected: "400",
         actual: "201",
         key: "key",
         attempts: ["a1"],
       },
-      expect.objectContaining({ message: expect.stringContaining("with an empty key"), attempts: ["a3"] }),
-      expect.objectContaining({ message: expect.stringContaining("to refund with a key with characters") }),
+      expect.objectContaining({ message: expect.stringContaining("had an empty key"), attempts: ["a3"] }),
+      expect.objectContaining({ message: expect.stringContaining("had a key with characters") }),
     ],
   });
 });

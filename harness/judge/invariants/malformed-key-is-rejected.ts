@@ -37,7 +37,7 @@ export const malformedKeyIsRejected = {
       if (isRight || byCase.has(id)) continue;
       const proof = {
         kind: "not-refused" as const,
-        message: `${name(recorded)} was sent to ${endpoint} with ${REASONS[malformed]} and was not refused as promised`,
+        message: `${name(recorded)} had ${REASONS[malformed]}, and was not refused as promised`,
         expected: patternsText(allowed),
         actual: String(recorded.outcome.status),
       };

@@ -19,7 +19,7 @@ test("a request without a key that was executed is a violation, once for each en
     violations: [
       {
         kind: "not-refused",
-        message: "a1 (201) was sent to create without a key and was not refused as promised",
+        message: "a1 (201) had no key, and was not refused as promised",
         expected: "400",
         actual: "201",
         key: null,

@@ -36,7 +36,7 @@ export const missingKeyIsRejected = {
       if (isRight || byEndpoint.has(endpoint)) continue;
       const proof = {
         kind: "not-refused" as const,
-        message: `${name(recorded)} was sent to ${endpoint} without a key and was not refused as promised`,
+        message: `${name(recorded)} had no key, and was not refused as promised`,
         expected: patternsText(missing),
         actual: String(recorded.outcome.status),
       };

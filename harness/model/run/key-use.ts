@@ -25,3 +25,8 @@ export function keyUseIn(
   if (route !== restored.route) return { by: "route", route };
   return { by: route.includes("/:id") ? "object" : "user" };
 }
+
+/** For a reader. The name of a made-up request names the request whose credentials it has. */
+export function plainRequests(words: string): string {
+  return words.replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user");
+}

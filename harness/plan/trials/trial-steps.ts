@@ -1,17 +1,9 @@
 /** The building blocks of trials, and the words for them. */
+import { faultInWords, ORDINALS, pointInWords } from "../../model/run/handler-words.ts";
 import type { TrialKind } from "../../model/run/related.ts";
-import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
+import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 
 const LIST = new Intl.ListFormat("en");
-const ORDINALS = ["first", "second", "third", "fourth"];
-const POINTS = {
-  write: "write to",
-  read: "read of",
-  commit: "commit of",
-  call: "call to",
-  lookup: "call to",
-  response: "response to",
-};
 
 /** How many commits of one handler are held, each in a trial of its own. */
 export const COMMITS_MAX = ORDINALS.length;
@@ -98,17 +90,4 @@ function wordsOf(step: ObjectStep): string {
   const others = names.length === 1 ? "its duplicate" : LIST.format(step.meanwhile);
   const point = step.at === "call" ? "Stripe's response" : `the ${ORDINALS[step.at.commit - 1]} commit`;
   return `${step.member} with ${others} before ${point}`;
-}
-
-export function faultInWords({ id, at, isAfter, thenKills }: HandlerFault): string {
-  const point = pointInWords(at);
-  if (id === "call-failed") return `a failed ${point}${thenKills ? " and a kill before the retry" : ""}`;
-  if (id === "response-lost") return "a lost response";
-  if (id === "reply-lost") return `a lost reply to its ${point}`;
-  if (at.kind === "call" && isAfter === undefined) return `a kill during its ${point}`;
-  return id === "kill" ? `a kill ${isAfter ? "after" : "before"} its ${point}` : `a refused ${point}`;
-}
-
-function pointInWords({ kind, place, nth = 1, isLate }: HandlerPoint): string {
-  return `${nth > 1 ? `${ORDINALS[nth - 1] ?? `${nth}th`} ` : ""}${isLate ? "background " : ""}${POINTS[kind]} ${place}`;
 }

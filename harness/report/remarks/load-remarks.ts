@@ -7,7 +7,7 @@ import type { ReplaySettings } from "../../model/run/replay-settings.ts";
 const BUSY_SLOWDOWN = 2;
 
 const CHOSEN_BY = {
-  measurement: "",
+  measurement: ", because the service is slow",
   "earlier-run": ", as in the last run",
   "target-file": ", as the target file says",
 } as const;
@@ -33,7 +33,7 @@ export function loadText(
   const findings = [
     ...(sizing === undefined
       ? [`a request took ${Math.ceil(latencyMs)} ms`, ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : [])]
-      : [`each request delays the others by ${Math.max(1, Math.ceil(sizing.workMs))} ms`]),
+      : []),
     ...(slowdown >= BUSY_SLOWDOWN ? ["the machine was under load"] : []),
   ];
   const mayChange = sizing?.isNearLimit && sizing.by !== "target-file";
@@ -42,5 +42,5 @@ export function loadText(
     : "";
   // Beside --quick, "full" would read as a contradiction.
   const name = sizing === undefined || sizing.name === "full" ? "" : ` ${sizing.name}${CHOSEN_BY[sizing.by]}`;
-  return `run size${name}: ${choices.join(", ")} (${findings.join(", ")})${advice}`;
+  return `run size${name}: ${choices.join(", ")}${findings.length > 0 ? ` (${findings.join(", ")})` : ""}${advice}`;
 }

@@ -66,7 +66,9 @@ test("every violation has a unique id, and a command that replays it if the run 
   expect(reportSchema.parse(JSON.parse(jsonReport(report)))).toEqual(report);
   const line = "idemproof replay report.json at-most-one-effect.1";
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(`replay    ${line}`);
-  expect(markdownReport(report)).toContain("idemproof again sketch --keep at-most-one-effect.1");
+  expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(
+    "idemproof again sketch --keep at-most-one-effect.1",
+  );
   expect(markdownReport(report)).toContain(line);
   expect(junitReport(report)).toContain(line);
 });

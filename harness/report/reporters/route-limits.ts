@@ -21,7 +21,9 @@ export function leftOutOfRoutes({ routes = [] }: Pick<Report, "routes">, namesMa
   return [
     ...(older.length > 0 ? [ofOlder] : []),
     ...(roles.size > 0 ? [`not counted as effects: ${[...roles.values()].map(rolesInWords).join("; ")}`] : []),
-    ...(masked.length > 0 ? [`not compared in the routes that make them vary: ${fewNames(masked, namesMax)}`] : []),
+    ...(masked.length > 0
+      ? [`not compared, because they differ between equal requests: ${fewNames(masked, namesMax)}`]
+      : []),
   ];
 }
 

@@ -298,7 +298,7 @@ test("calls that a clean request makes too are not compared, and a repeated one 
 
 test("a trace says which store it could not see, and which steps it could not tie", () => {
   expect(linesOf(withSteps(twice(0, 30), [], false, { hasStatements: false, unseen: ["SQLite"] }))).toMatch(
-    /\nWhat the service sends to SQLite is not shown: it has no store proxy\.$/,
+    /\nWhat the service sends to SQLite is not shown: Idemproof cannot listen to that store\.$/,
   );
   const job = sql(25, "update jobs set done = ?", "UPDATE 1", { worker: "mailer" });
   expect(linesOf(withSteps(twice(0, 30), [job]))).toMatch(/ties none of these steps.*\n.*may belong to another one/);

@@ -178,7 +178,7 @@ function labelsOf({ requests, labelOf, letterOf }: Case, shown: readonly Recorde
   ]);
 }
 
-function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: readonly Recorded[]): string[] {
+function omissionsOf({ history: { trace, run }, requests, deeds }: Case, shown: readonly Recorded[]): string[] {
   const more = requests.length - shown.length;
   const hasStatements = trace?.hasStatements ?? deeds.some(({ step }) => step.type === "statement");
   const isShared = deeds.some(({ makers }) => makers.length > 1 && makers.some((maker) => shown.includes(maker)));
@@ -187,11 +187,13 @@ function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: reado
     ...(hasStatements || trace?.unseen !== undefined
       ? []
       : [
-          trace === undefined
-            ? "The statements of these requests were not recorded."
-            : "Statements are not shown: this environment had no store proxy. It gets one for PostgreSQL, MySQL, or Redis if a scenario needs it.",
+          run.outlivesRun
+            ? "SQL is not shown: Idemproof sees it only if it starts the service, and not with a URL."
+            : "The statements of these requests were not recorded.",
         ]),
-    ...(trace?.unseen ?? []).map((store) => `What the service sends to ${store} is not shown: it has no store proxy.`),
+    ...(trace?.unseen ?? []).map(
+      (store) => `What the service sends to ${store} is not shown: Idemproof cannot listen to that store.`,
+    ),
     ...(trace === undefined && deeds.some(({ step, makers }) => step.type === "statement" && makers.length === 0)
       ? ["A job ran in a replica meanwhile. Some of its statements are shown as those of the request there."]
       : []),

@@ -4,6 +4,7 @@ import { counted } from "../../core/counted.ts";
 import { spanText } from "../../core/span-text.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import type { Recorded } from "../../model/run/history.ts";
+import { plainRequests } from "../../model/run/key-use.ts";
 import { movesMoney, type OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import { gistOf, isCommand } from "../../model/target/command.ts";
@@ -78,7 +79,9 @@ function requestWords(
     attempt.key === null ? "no key" : twin ? `the key of ${labelOf(twin)}` : `key ${JSON.stringify(cut(attempt.key))}`;
   const member = memberOf(request);
   const facts = [
-    ...(member === null || member === `${attempt.request.method} ${attempt.request.path}` ? [] : [member]),
+    ...(member === null || member === `${attempt.request.method} ${attempt.request.path}`
+      ? []
+      : [plainRequests(member)]),
     ...(action || history.run.endpoints[attempt.endpoint]?.keylessContract ? [] : [key]),
     ...((member === null || action) && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),

@@ -47,13 +47,9 @@ test("the target file wins, and the output proposes its line only near a limit",
   const run = { size: { seed: 1, rounds: 5, samples: 2, concurrency: 50 }, timeoutMs: 10_000 };
   const textOf = (ms: number, earlier = {}) =>
     loadText(speedOf(ms), { ...run, sizing: sizingOf(speedOf(ms), earlier) });
-  expect(textOf(3)).toBe(
-    "run size: up to 50 duplicates at once, 5 rounds, timeout 10 s (each request delays the others by 3 ms)",
-  );
+  expect(textOf(3)).toBe("run size: up to 50 duplicates at once, 5 rounds, timeout 10 s");
   expect(textOf(14)).toContain("to keep this one, add `size: full`");
-  expect(textOf(14, { declared: "small" })).toMatch(
-    /^run size small, as the target file says: .*\(each request delays the others by 14 ms\)$/,
-  );
+  expect(textOf(14, { declared: "small" })).toMatch(/^run size small, as the target file says: .* timeout 10 s$/);
 });
 
 test("each target file has its own last size", async () => {

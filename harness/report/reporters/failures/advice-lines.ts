@@ -23,9 +23,9 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   const { route } = cause.lead;
   if (route) {
     const others = (cause.operations ?? []).flatMap((name) => (name === route.name ? [] : withOwnLine(cause, name)));
-    const plays = cause.recipe ? ` (${cause.recipe.failed} of ${cause.recipe.tries} plays)` : "";
+    const seen = cause.recipe ? ` (${seenText(cause.recipe)})` : "";
     return [
-      ["trigger", `${route.trial}${plays}`],
+      ["trigger", `${route.trigger ?? route.trial}${seen}`],
       ...(others.length > 0 ? [["also in", others.join(", ")] as const] : []),
     ];
   }
@@ -37,6 +37,11 @@ function occasionLines(cause: ToldCause): readonly Line[] {
     ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
   ];
+}
+
+function seenText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {
+  if (failed < tries) return `seen in ${failed} of ${tries} tries`;
+  return `seen ${["once", "twice"][failed - 1] ?? `${failed} times`}`;
 }
 
 /** Two routes may reach one defect through their own lines. */

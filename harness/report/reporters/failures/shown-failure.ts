@@ -43,3 +43,8 @@ export function commandLines({ id, repeat, replay }: ReportedViolation, target: 
     ["rerun", repeat],
   ];
 }
+
+/** The one command that a failure offers: it shows whether a repair has worked. */
+export function mainCommandOf({ route, repeat, replay }: ReportedViolation): Line {
+  return route || replay === "" ? ["rerun", repeat] : ["replay", replay];
+}

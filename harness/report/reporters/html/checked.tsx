@@ -25,21 +25,21 @@ const WORDS: Readonly<Record<Verdict, string>> = {
 
 export function Checked({ report }: { report: Report }): VNode {
   const { invariants, scenarios, notes } = report;
-  const held = invariants.filter(({ verdict }) => verdict === "pass").length;
+  const hasFailure = toldCauses(report).length > 0;
   const isKeyless = isKeylessRun(report);
   return (
     <section id="checked" aria-labelledby="checked-says">
-      <h2 id="checked-says">{`What was checked: ${counted(held, "promise")} held`}</h2>
-      {toldCauses(report).length > 0 && (
+      <h2 id="checked-says">{hasFailure ? "What was tested" : "All checks"}</h2>
+      {hasFailure && (
         <>
           <Summary report={report} />
-          <Proof blocks={proofOfRun(report)} />
           <Questions report={report} />
           <p class="after">{`${sentence(watchedText(report))}.`}</p>
           <Remarks report={report} />
           <Coverage report={report} />
         </>
       )}
+      <Proof blocks={proofOfRun(report)} isClosed />
       {notes.length > 0 && (
         <details>
           <summary>{counted(notes.length, "note")}</summary>
@@ -53,14 +53,14 @@ export function Checked({ report }: { report: Report }): VNode {
       )}
       <details>
         <summary>
-          {isKeyless ? "The promises of this run" : `All ${invariants.length} promises that Idemproof knows`}
+          {isKeyless ? "The checks of this run" : `All ${invariants.length} checks that Idemproof knows`}
         </summary>
-        <Scrollable label="Promises">
+        <Scrollable label="Checks">
           <table>
             <thead>
               <tr>
                 <th>Verdict</th>
-                <th>Promise</th>
+                <th>Check</th>
                 <th>Name</th>
                 <th class="n">Checked</th>
                 <th>Why not</th>

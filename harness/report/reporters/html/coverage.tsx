@@ -10,14 +10,16 @@ import { skipCountLines } from "../gaps/skip-counts.ts";
 import { partsLines } from "../parts-text.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 
-export function Coverage({ report }: { report: Report }): VNode {
+/** `gaps`: further ones, which come first. */
+export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonly string[] }): VNode {
   const { inconclusive, unchecked, inapplicable } = gapsOf(report);
   const steps = nextSteps(report);
-  const first = [...inconclusive.map((gap) => `Inconclusive: ${gap}`), ...steps];
+  const first = [...gaps, ...inconclusive.map((gap) => `Inconclusive: ${gap}`), ...steps];
   const others = unchecked.filter((gap) => !steps.includes(gap));
   return (
     <div>
-      <h2>{first.length === 0 ? "This run suggests no further check" : "What to check next"}</h2>
+      <h2>What was not tested</h2>
+      {first.length === 0 && <p>This run suggests no further check.</p>}
       <Facts facts={first} />
       {skipCountLines(report).map((line) => (
         <p key={line} class="soft">{`${sentence(line)}.`}</p>

@@ -2,11 +2,20 @@
 import type { VNode } from "preact";
 import { foldedProof, isFolded, PROOF_COLUMNS, type ProofBlock, placeText, proofCells } from "../proof-table.ts";
 
-export function Proof({ blocks }: { blocks: readonly ProofBlock[] }): VNode | null {
+const TITLE = "Self-check: would this run notice a second or a missing write?";
+
+export function Proof({ blocks, isClosed }: { blocks: readonly ProofBlock[]; isClosed?: boolean }): VNode | null {
   if (blocks.length === 0) return null;
+  if (isClosed)
+    return (
+      <details id="proof">
+        <summary>{TITLE}</summary>
+        <Table blocks={blocks} />
+      </details>
+    );
   return (
     <div id="proof">
-      <h2>What a planted defect would do to this run</h2>
+      <h2>{TITLE}</h2>
       <Table blocks={foldedProof(blocks)} />
       {isFolded(blocks) && (
         <details>

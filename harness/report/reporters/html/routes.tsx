@@ -2,17 +2,19 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { toldCauses } from "../failures/told-causes.ts";
-import { keyNotes } from "../key-lines.ts";
+import { keyNotes, keyResponses } from "../key-lines.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
 import { foldedRoutes } from "../route-rows.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
 
-export function Routes({ report }: { report: Report }): VNode | null {
+/** `isGapShown`: the page has already said what was left out. */
+export function Routes({ report, isGapShown }: { report: Report; isGapShown?: boolean }): VNode | null {
   const { rows, folded } = foldedRoutes(report);
   if (rows.length === 0 && folded === undefined) return null;
   // A hundred such rows would push the first failure off the screen.
   const unreached = (report.routes ?? []).filter(({ isUnreached }) => isUnreached);
-  const [causes, leftOut] = [toldCauses(report), [...keyNotes(report), ...leftOutOfRoutes(report)]];
+  const causes = toldCauses(report);
+  const leftOut = isGapShown ? keyResponses(report) : [...keyNotes(report), ...leftOutOfRoutes(report)];
   return (
     <table id="routes">
       <thead>

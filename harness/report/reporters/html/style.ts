@@ -143,7 +143,10 @@ h1.route { font-size: 24px; line-height: 30px; -webkit-line-clamp: 6; }
 #fit { margin-block: 4px 16px; }
 #fit th, #fit td { padding-block: 4px; }
 #fit td { overflow-wrap: anywhere; }
-#proof { margin-bottom: 24px; }
+div#proof { margin-bottom: 24px; }
+#tested { margin-bottom: 28px; }
+#tested h2 { font-size: 18px; line-height: 24px; }
+.beside details > div { margin-top: 12px; }
 #proof th, #proof td { padding-block: 5px; }
 #proof th { overflow-wrap: anywhere; }
 #proof .heading th { color: var(--soft); font-size: 12px; border-bottom-color: var(--edge); }

@@ -1,6 +1,7 @@
 /** The result for each harm, the keys, and the open questions, as the terminal prints them. */
 
 import type { VNode } from "preact";
+import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
@@ -24,7 +25,7 @@ export function Summary({ report }: { report: Report }): VNode | null {
         </tbody>
       </table>
       {report.reconciliation.reason === null && (
-        <p class="after">{`${sentence(countsLabel(report))}: ${countsText(report)}.`}</p>
+        <p class="after">{`${isJourneyRun(report) ? "" : `${sentence(countsLabel(report))}: `}${countsText(report)}.`}</p>
       )}
     </>
   );

@@ -15,14 +15,13 @@ export const SHAPES = {
 };
 
 export function Top({ report }: { report: Report }): VNode {
-  const { target, invariants } = report;
+  const { target } = report;
   const result = resultOf(report);
   // A shard cannot pass for the whole run, so it gets the neutral mark.
   const shard = result === "pass" ? report.shard : undefined;
   const verdict = shard ? "skip" : result;
   const causes = toldCauses(report);
   const [first] = causes;
-  const count = (wanted: Report["verdict"]): number => invariants.filter((one) => one.verdict === wanted).length;
   return (
     <header class="top">
       <div class="bar">
@@ -38,7 +37,7 @@ export function Top({ report }: { report: Report }): VNode {
           {first && (
             <a href={`#${first.lead.id}`}>{counted(causes.length, first.isKnown ? "known problem" : "problem")}</a>
           )}
-          <a href="#checked">{`${counted(count("pass"), "promise")} held`}</a>
+          <a href="#checked">{first ? "What was tested" : "All checks"}</a>
         </nav>
       </div>
     </header>

@@ -1,13 +1,14 @@
 /** One cause of a failure in Markdown. */
 import { adviceLines, routeFailureLines, triggerLines } from "../failures/advice-lines.ts";
 import { storyLines } from "../failures/failure-text.ts";
-import { commandLines, type Line, requirementText, shownFailure } from "../failures/shown-failure.ts";
+import { type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import type { ToldCause } from "../failures/told-causes.ts";
 import { cell } from "./markdown-cell.ts";
 
 export function causeMarkdown(cause: ToldCause): readonly string[] {
-  const { lead, target } = cause;
+  const { lead } = cause;
   const shown = shownFailure(cause);
+  const [label, command] = mainCommandOf(lead);
   const facts: readonly Line[] = [
     ...(shown.route
       ? routeFailureLines(cause, shown.route)
@@ -18,14 +19,11 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
     shown.route
       ? `- \`${lead.id}\``
       : `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`${cell(requirementText(cause))})`,
-    ...facts.map(([label, text]) => `  - ${label}: ${cell(text)}`),
+    ...facts.map(([name, text]) => `  - ${name}: ${cell(text)}`),
     `  - page: \`report.html#${lead.id}\``,
     "",
     ...block("text", storyLines(shown)),
-    ...block(
-      "sh",
-      commandLines(lead, target).flatMap(([label, command]) => [`# ${label}`, command]),
-    ),
+    ...block("sh", [`# ${label}`, command]),
   ];
 }
 

@@ -7,7 +7,7 @@ import type { Report, ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { adviceLines, routeFailureLines, triggerLines } from "../failures/advice-lines.ts";
 import { storyLines } from "../failures/failure-text.ts";
-import { commandLines, type Line, requirementText, shownFailure } from "../failures/shown-failure.ts";
+import { commandLines, type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import {
   limitText,
   partPrefix,
@@ -25,6 +25,8 @@ export interface CauseOptions {
   readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
   /** The path of report.html. Left out if none is written. */
   readonly page?: string;
+  /** A failure offers all its commands, and not only one. */
+  readonly hasAllCommands?: boolean;
   /** Left out for a client. */
   readonly stories?: readonly Story[];
 }
@@ -34,6 +36,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   const shown = shownFailure(cause);
   const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
   const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
+  const commands = options.hasAllCommands ? commandLines(lead, target) : [mainCommandOf(lead)];
   if (shown.route)
     return [
       `${markOf(cause, colors)} ${colors.bold(partPrefix(cause) + title)}${standingText(cause)}`,
@@ -43,7 +46,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
       "",
       ...labelled(shown.advice ? adviceLines(shown) : []),
       ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
-      ...labelled(commandLines(lead, target)),
+      ...labelled(commands),
       "",
     ];
   return [
@@ -59,7 +62,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
     ...labelled([
       ["found in", `${lead.scenario}${requirementText(cause)}`],
       ["seen in", `${counted(scenarios.length, "scenario")}${alsoText(lead, others)}`],
-      ...commandLines(lead, target),
+      ...commands,
       ...(options.page === undefined ? [] : [["page", `${options.page}#${lead.id}`] as const]),
     ]),
     "",
@@ -69,7 +72,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
 export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
   const { id, scenario } = cause.lead;
   const [line] = cause.lead.route?.source ?? [];
-  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}${line ? ` at ${lineText(line)}` : ""}: ${id} in ${scenario}`;
+  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}${line ? ` at ${lineText(line)}` : ""}${cause.lead.route ? "" : `: ${id} in ${scenario}`}`;
 }
 
 export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {

@@ -2,7 +2,7 @@
 
 import { exitCodeOf } from "../../../core/exit.ts";
 import { contractText } from "../../contract-text.ts";
-import { hasContract, isJoined } from "../../parts/report-parts.ts";
+import { hasContract, isJoined, isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { stateOf } from "../failures/known-text.ts";
@@ -12,6 +12,7 @@ import { nextSteps } from "../gaps/next-steps.ts";
 import { partsLines } from "../parts-text.ts";
 import { questionLines, questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
+import { routeCounts } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { hasRunOutOfTime, isResponsesOnly } from "../watched-text.ts";
 import { type Ending, lastLine, timeText } from "./last-line.ts";
@@ -83,6 +84,39 @@ function withoutRepeat(reason: string, report: Report): string {
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
 export function summaryLines(report: Report, result: Verdict, ending: Ending, colors: Colors): string[] {
+  const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
+  const scope = isResponsesOnly(report) && !isCutShort ? "; judged responses only" : "";
+  const counts = isJourneyRun(report) ? routeFigures(report) : checkFigures(report, result);
+  const figures = `${counts}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
+  const byLimit: readonly string[] =
+    result === (report.known?.result ?? report.verdict)
+      ? []
+      : ["a documented limit was seen, and --fail-on-limits is set"];
+  return [
+    ...partsLines(report),
+    ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
+      colors.yellow(reasonLine(withoutRepeat(reason, report), byLimit.includes(reason) ? null : result)),
+    ),
+    lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
+  ];
+}
+
+/** Such as `4 routes: 1 failed, 3 passed; 2 failures`. */
+function routeFigures(report: Report): string {
+  const causes = toldCauses(report);
+  const advised = causes.filter(({ isAdvice }) => isAdvice).length;
+  const known = causes.filter(({ isAdvice, isKnown }) => isKnown && !isAdvice).length;
+  const fresh = causes.length - advised - known;
+  const noun = report.known === undefined ? "failure" : "new failure";
+  const failures = [
+    fresh === 0 ? `no ${noun}` : counted(fresh, noun),
+    known > 0 && counted(known, "known failure"),
+    advised > 0 && `${advised} not as recommended`,
+  ];
+  return `${routeCounts(report)}; ${failures.filter(Boolean).join(", ")}`;
+}
+
+function checkFigures(report: Report, result: Verdict): string {
   const count = (verdict: Verdict): number =>
     report.invariants.filter((invariant) => invariant.verdict === verdict).length;
   const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
@@ -108,18 +142,5 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
     `no new failure, ${counted(toldCauses(report).filter(({ isAdvice }) => !isAdvice).length, "known failure")}${advice}`,
     besideKnown.join(", "),
   ];
-  const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
-  const scope = isResponsesOnly(report) && !isCutShort ? "; judged responses only" : "";
-  const figures = `${isAllKnown ? ofKnown.filter(Boolean).join("; ") : counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
-  const byLimit: readonly string[] =
-    result === (report.known?.result ?? report.verdict)
-      ? []
-      : ["a documented limit was seen, and --fail-on-limits is set"];
-  return [
-    ...partsLines(report),
-    ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
-      colors.yellow(reasonLine(withoutRepeat(reason, report), byLimit.includes(reason) ? null : result)),
-    ),
-    lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
-  ];
+  return `${isAllKnown ? ofKnown.filter(Boolean).join("; ") : counts}${open.join("")}${known}`;
 }

@@ -40,7 +40,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...scenarios(report, colors),
     ...invariants(report, colors),
     ...gapLines(report, colors),
-    ...failures(report, options, colors),
+    ...failures(report, { ...options, hasAllCommands: true }, colors),
     ...harmLines(report, colors),
     ...keyLines(report, colors),
     ...proofLines(proofOfRun(report), colors),

@@ -1,9 +1,11 @@
 /** Runs a clean sequence once to hear its handlers, and then once for each fault in them. */
+
 import { counted } from "../../../core/counted.ts";
+import { faultInWords } from "../../../model/run/handler-words.ts";
 import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { faultOf, faultTrials, killsAtCalls } from "../../../plan/trials/handler-faults.ts";
-import { type Faulted, faultInWords, membersIn } from "../../../plan/trials/trial-steps.ts";
+import { type Faulted, membersIn } from "../../../plan/trials/trial-steps.ts";
 import { pointsDuring } from "../handler-fault.ts";
 import { touchesOldItems } from "./due-items.ts";
 import type { ObjectRunner } from "./object-runner.ts";

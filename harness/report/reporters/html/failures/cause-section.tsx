@@ -4,7 +4,7 @@ import type { Story } from "../../../failures/story.ts";
 import type { Report } from "../../../report.ts";
 import { counted } from "../../counted.ts";
 import { triggerLines } from "../../failures/advice-lines.ts";
-import { commandLines, shownFailure } from "../../failures/shown-failure.ts";
+import { commandLines, type Line, mainCommandOf, shownFailure } from "../../failures/shown-failure.ts";
 import { partPrefix, standingText, type ToldCause } from "../../failures/told-causes.ts";
 import { Counts } from "../counts.tsx";
 import { headlineOf } from "../headline.ts";
@@ -97,25 +97,31 @@ function Recipe({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNo
   );
 }
 
-function Commands({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNode {
-  const commands = commandLines(cause.lead, cause.target).filter(
-    ([label]) => label !== "rerun" || cause.lead.replay === "" || cause.lead.route,
+function Commands({ cause: { lead, target }, Heading }: { cause: ToldCause; Heading: Heading }): VNode {
+  const main = mainCommandOf(lead);
+  const others = commandLines(lead, target).filter(([label]) => label !== main[0]);
+  const shown = ([label, command]: Line): VNode => (
+    <div key={label}>
+      <Heading>
+        {`${label === "rerun" && lead.route ? "Test this route again" : COMMANDS[label]} `}
+        <button type="button" data-copy={`${lead.id}-${label}`} hidden>
+          Copy
+        </button>
+      </Heading>
+      <pre class="code" id={`${lead.id}-${label}`}>
+        {command}
+      </pre>
+    </div>
   );
   return (
     <>
-      {commands.map(([label, command]) => (
-        <div key={label}>
-          <Heading>
-            {`${label === "rerun" && cause.lead.route ? "Test only this route" : COMMANDS[label]} `}
-            <button type="button" data-copy={`${cause.lead.id}-${label}`} hidden>
-              Copy
-            </button>
-          </Heading>
-          <pre class="code" id={`${cause.lead.id}-${label}`}>
-            {command}
-          </pre>
-        </div>
-      ))}
+      {shown(main)}
+      {others.length > 0 && (
+        <details>
+          <summary>Other commands</summary>
+          {others.map(shown)}
+        </details>
+      )}
     </>
   );
 }

@@ -1,0 +1,38 @@
+/** Tells a reader what a trial did. The words of its plan identify it in a history, so they cannot change. */
+
+import { faultInWords, pointInWords } from "../../model/run/handler-words.ts";
+import { plainRequests } from "../../model/run/key-use.ts";
+import type { HandlerFault } from "../../model/run/trial-plan.ts";
+import type { Outcome } from "./outcome.ts";
+
+export function triggerInWords({ group, trial, keyUse }: Outcome): string {
+  const { route, evidence } = group.restored;
+  if (keyUse?.by === "user") return `another user sends the same key to ${route}`;
+  const [step, ...others] = trial.plan?.steps ?? [];
+  // A plan may add words of its own, such as those for two retries at once.
+  const ofFault = step?.do === "fail" && `${step.member} with ${faultInWords(step.fault)}`;
+  if (step?.do === "fail" && others.length === 0 && trial.words === ofFault)
+    return `${plainRequests(step.member)}: ${failureInWords(step.fault, evidence?.keyRecords ?? [])}`;
+  if (step?.do === "overtake" && trial.words.includes(" with its duplicate before the ") && others.length === 0)
+    return plainRequests(trial.words.replace(" with its duplicate before the ", ": a duplicate runs before its "));
+  return plainRequests(trial.words);
+}
+
+function failureInWords(fault: HandlerFault, keyRecords: readonly string[]): string {
+  const { id, at, isAfter, thenKills } = fault;
+  const point = pointInWords(at).replace(/\bredis \((\w+)\)/, (_, command) => `Redis (${command.toUpperCase()})`);
+  const then = thenKills ? ", and the process is killed before the retry" : "";
+  switch (id) {
+    case "response-lost":
+      return "the response is lost";
+    case "reply-lost":
+      return `the reply to its ${point} is lost`;
+    case "kill":
+      return `the process is killed ${isAfter ? "after" : at.kind === "call" ? "during" : "before"} its ${point}`;
+    case "call-failed":
+    case "write-refused":
+      return at.kind === "write" && keyRecords.includes(at.place)
+        ? `saving the key's record fails (its ${point})${then}`
+        : `its ${point} fails${then}`;
+  }
+}
