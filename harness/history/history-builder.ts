@@ -10,6 +10,7 @@ import { hasDefaultContract } from "../model/run/replay-settings.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { AttemptTemplates } from "./attempt-templates.ts";
 import { AttemptStore } from "./attempts/attempt-store.ts";
 import { type LastReading, type Truths, truthsIn } from "./ground-truth.ts";
 import type { Line } from "./lines.ts";
@@ -26,6 +27,7 @@ export class HistoryBuilder {
   #run: RunFacts | null = null;
   readonly #drafts = new Map<string, ScenarioDraft>();
   readonly #attempts = new AttemptStore();
+  readonly #templates = new AttemptTemplates();
   readonly #lastReadings = new Map<StageName, LastReading>();
   readonly #outbound = new Map<StageName, Outbound>();
   readonly #tables = new Map<StageName, TableReading>();
@@ -69,6 +71,12 @@ export class HistoryBuilder {
         return;
       case "completed":
         if (!this.#attempts.completed(event.attemptId, event.outcome, event.at)) this.#orphans += 1;
+        return;
+      case "template":
+        this.#templates.add(event);
+        return;
+      case "plain":
+        for (const one of this.#templates.eventsOf(event)) this.add(one);
         return;
       case "related":
         this.#draft(event.scenario).related.set(event.group.name, event.group);

@@ -25,6 +25,10 @@ export class Journal implements AsyncDisposable {
     this.#file = new LastingFile(path, () => this.#flush());
   }
 
+  get isWritable(): boolean {
+    return this.#file.failure === null;
+  }
+
   /** Throws if an earlier event could not be written, because a run without its history proves nothing. */
   record(event: Event): void {
     this.recordText(JSON.stringify(event));

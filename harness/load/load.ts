@@ -64,7 +64,9 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   signal.throwIfAborted();
   signal.addEventListener("abort", () => stop.abort(INTERRUPTED));
   await using judge = startJudge(ready, options, stop);
-  const windows = new Windows(ready.stage, ready.facts, directory, (window, span) => judge.add(window, span));
+  // The watch of tables and calls reads each request while it is in flight.
+  const isShort = !plan.keepsAll && !ready.watch?.calls && !ready.watch?.tables.calibration;
+  const windows = new Windows(ready.stage, ready.facts, directory, isShort, (window, span) => judge.add(window, span));
   const load = runningLoad(ready, options, { windows, sender, patientSender, stop });
   const usualMs = await unlessInterrupted(deadline, prepare(load, judge, ready, options));
 

@@ -29,6 +29,8 @@ const { values } = parseArgs({
     /** Of each turn. */
     seconds: { type: "string" },
     connections: { type: "string", default: "50" },
+    /** The other tools send only new operations. With repeats, the rate of requests is compared. */
+    mix: { type: "string", default: "duplicates=0,retries=0,mismatches=0" },
     /** 0: do not measure the memory. */
     "memory-seconds": { type: "string", default: "6" },
     "memory-rate": { type: "string", default: "300" },
@@ -41,8 +43,7 @@ const [rounds = 0, connections = 0, memorySeconds = 0] = [
   values.connections,
   values["memory-seconds"],
 ].map(Number);
-/** The judge begins after ten seconds. At the trivial server, its work must fall into the turn. */
-const SECONDS = { trivial: Number(values.seconds ?? 12), reference: Number(values.seconds ?? 3) };
+const SECONDS = { trivial: Number(values.seconds ?? 10), reference: Number(values.seconds ?? 3) };
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
 const PARTS = { trivial: compareAtTrivialServer, reference: compareAtReference, memory: compareMemory };
 const HEADERS = { authorization: "Bearer alice-token", "content-type": "application/json" };
@@ -54,6 +55,8 @@ interface Turn {
   readonly rate: number;
   /** Of the whole tool, for each request. For Idemproof, this includes its start and the judging. */
   readonly cpuMicros?: number;
+  /** For Idemproof: from its start to its verdict. */
+  readonly verdictSeconds?: number;
 }
 
 if (values.only !== undefined && !Object.hasOwn(PARTS, values.only))
@@ -119,8 +122,10 @@ async function compareMemory(): Promise<void> {
 
 /** The tables grow with each turn, so each of ours is compared with the turns before and after it. */
 async function compare(name: string, theirs: () => Promise<Turn>, ours: () => Promise<Turn>): Promise<void> {
-  const text = ({ rate, cpuMicros }: Turn): string =>
-    `${Math.round(rate)}/s${cpuMicros === undefined ? "" : ` (${Math.round(cpuMicros)} µs of CPU)`}`;
+  const text = ({ rate, cpuMicros, verdictSeconds }: Turn): string => {
+    const verdict = verdictSeconds === undefined ? "" : `, verdict after ${verdictSeconds.toFixed(1)} s`;
+    return `${Math.round(rate)}/s${cpuMicros === undefined ? "" : ` (${Math.round(cpuMicros)} µs of CPU${verdict})`}`;
+  };
   const ratios: number[] = [];
   for (let round = 1, before = await theirs(); round <= rounds; round += 1) {
     const own = await ours();
@@ -170,15 +175,16 @@ async function autocannonAt(url: URL, seconds: number, hasNewKeys: boolean): Pro
   return { rate: result["2xx"] / result.duration, cpuMicros: (user + system) / result["2xx"] };
 }
 
-/** New operations only, as the other tools send. */
 async function loadAt(target: string, seconds: number, shape: readonly string[]): Promise<Turn> {
-  const size = ["--duration", String(seconds), "--mix", "duplicates=0,retries=0,mismatches=0"];
+  const size = ["--duration", String(seconds), "--mix", values.mix];
   const args = ["load", target, ...shape, ...size, "--json", "--report-dir", join(directory, "reports")];
+  const from = performance.now();
   const { stdout, stderr } = await runProcess(
     "sh",
     ["-c", '"$@"; times >&2', "sh", process.execPath, MAIN, ...args],
     {},
   );
+  const verdictSeconds = (performance.now() - from) / 1000;
   if (stdout === "") throw new Error(stderr);
   const { judged, total, figures, violations, reasons } = JSON.parse(stdout) as LoadReport;
   // The trivial server has no effects, so a load cannot pass there. It must still judge every operation.
@@ -186,7 +192,7 @@ async function loadAt(target: string, seconds: number, shape: readonly string[])
   if (judged.operations < total.operations || hasGaps || violations.length > 0) throw new Error(reasons.join("\n"));
   const times = [...stderr.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
   const cpuSeconds = times.reduce((sum, [, minutes, rest]) => sum + 60 * Number(minutes) + Number(rest), 0);
-  return { rate: figures.achievedRate, cpuMicros: (cpuSeconds * 1e6) / total.requests };
+  return { rate: figures.requestRate, cpuMicros: (cpuSeconds * 1e6) / total.requests, verdictSeconds };
 }
 
 function print(line: string): void {

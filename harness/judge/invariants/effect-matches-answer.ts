@@ -6,7 +6,7 @@
 
 import { fieldIn, isPattern } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
-import type { Effect } from "../../model/run/event.ts";
+import type { Effect, EndpointFacts } from "../../model/run/event.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/effects/reference-use.ts";
@@ -112,6 +112,12 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
     return { checked, isSilent, violation: violation([recorded], proof) };
   }
   return { checked, isSilent, violation: null };
+}
+
+/** Does a response agree with the only effect of its operation, in every value that can be compared? */
+export function agreesWith(effect: Effect, text: string, { answer, foreignColumns }: EndpointFacts): boolean {
+  const [document, index] = [parseJson(text) ?? text, new EffectIndex([effect], foreignColumns)];
+  return index.isPlainly(document, answer) || index.holds(valuesShown(document, answer, index));
 }
 
 /** Equal names can mislead: `id` may be a row id in the database and an order id in the response. */

@@ -11,7 +11,7 @@ import { type JudgeSettings, WindowJudge } from "./window-judge.ts";
 const PAUSE_FACTOR = 4;
 const PAUSE_MS = { least: 10_000, most: 30_000, afterTraffic: 1_000 };
 const NICENESS = 5;
-const SPARE = { lookMs: 500, cores: 0.3 };
+const SPARE = { lookMs: 500, cores: 0.2 };
 
 // On Linux a priority belongs to one thread. Elsewhere it would slow the generator down too.
 const usualPriority = getPriority();

@@ -11,6 +11,7 @@ import {
   EFFECT_WITHIN_MS,
   LATE_QUIET_FACTOR,
   LATE_QUIET_MS_MAX,
+  QUIET_READINGS_MS,
   RESTLESS_MS,
   WATCHED_MICROS,
   WATCHED_UNFINISHED_MICROS,
@@ -75,6 +76,7 @@ export class WindowJudge implements AsyncDisposable {
   #watch: LoadWatch | null = null;
   /** The marker of a plain operation before the load. */
   #firstMarker = "";
+  #lastClosedAt: Micros = 0;
 
   /** It tells each new finding at once, because the load may end without it. After `signal` it changes no file. */
   constructor(settings: JudgeSettings, tell: (message: FromJudge) => void, signal: AbortSignal) {
@@ -98,6 +100,7 @@ export class WindowJudge implements AsyncDisposable {
   }
 
   add(number: number, closedAt: Micros): void {
+    this.#lastClosedAt = closedAt;
     this.#windows.add(new JudgedWindow(this.#settings.directory, number, closedAt));
   }
 
@@ -214,7 +217,9 @@ export class WindowJudge implements AsyncDisposable {
     const hasFaults = (this.#watch?.parts.sent.faultsAfter(0).length ?? 0) > 0;
     const patienceMs = Math.max(calls?.patienceMs ?? 0, hasFaults && comesBackMs ? comesBackMs + EFFECT_WITHIN_MS : 0);
     const countsCalls = this.#watch?.calls?.hasUnnamedLateCalls ?? false;
-    for (let changedAt = began, failures = 0; ; await sleep(BETWEEN_READINGS_MS)) {
+    // The quiet began with the last response, so the time of judging counts for it.
+    let changedAt = began - (this.now() - this.#lastClosedAt) / 1000;
+    for (let looks = 1, failures = 0; ; looks += 1) {
       const from = performance.now();
       await this.#follow(true);
       // A first verdict tells more than a second one, if the time is not enough for both.
@@ -232,12 +237,17 @@ export class WindowJudge implements AsyncDisposable {
       const stableMs = mayLack || !isHurried ? Math.max(EFFECT_WITHIN_MS, mayLack && hasTime ? patienceMs : 0) : 0;
       const quietMs = stableMs && Math.max(stableMs, Math.min(LATE_QUIET_FACTOR * lateMs, LATE_QUIET_MS_MAX));
       const idleMs = this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity;
-      if (result !== "unreadable" && (stableMs === 0 || (from - changedAt >= stableMs && idleMs >= quietMs))) {
+      // One look cannot show that the service is still at work.
+      const isQuiet = looks > 1 && from - changedAt >= stableMs && idleMs >= quietMs;
+      if (result !== "unreadable" && (stableMs === 0 || isQuiet)) {
         const doubt = `late work may take ${Math.round(patienceMs / 1000)} s, and the load had to end before that`;
         return { quietMs, doubt: mayLack && stableMs < patienceMs ? doubt : null };
       }
       this.#tell({ type: "looked", isChanging: result === "changed" || idleMs < EFFECT_WITHIN_MS });
       this.#turnTo("waiting");
+      const leftMs = Math.max(changedAt + stableMs, from + quietMs - idleMs) - performance.now();
+      const pauseMs = result === "unreadable" ? Infinity : Math.max(QUIET_READINGS_MS, Math.ceil(leftMs) + 1);
+      await sleep(Math.min(BETWEEN_READINGS_MS, pauseMs));
     }
   }
 

@@ -5,7 +5,7 @@ import { callShares } from "../../judge/evidence/calls/untied-calls.ts";
 import { type Finding, weight } from "../../judge/finding.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { oncePerObject } from "../../judge/invariants/once-per-object.ts";
-import { judge } from "../../judge/judge.ts";
+import { type Judgement, judge, judgeQuietly } from "../../judge/judge.ts";
 import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
@@ -15,6 +15,7 @@ import { watchedIn } from "../../report/remarks/make-watched.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import { type Findings, rankOf } from "./findings.ts";
+import { foldedWindow } from "./folded-window.ts";
 
 const ATTEMPTS_LISTED_MAX = 8;
 
@@ -24,9 +25,23 @@ export interface WindowVerdict extends Findings {
 
 /** `history`: the path as the report names it. */
 export async function verdictOfWindow(path: string, history: string): Promise<WindowVerdict> {
-  const judgement = judge(await readHistory(path), invariants);
+  return foldedVerdict(path, history) ?? verdictOf(judge(await readHistory(path), invariants), history);
+}
+
+/** It can only acquit. Null: the window needs the full judge, so every finding comes from a whole history. */
+function foldedVerdict(path: string, history: string): WindowVerdict | null {
+  const { rest, folded = 0 } = foldedWindow(path) ?? {};
+  if (rest === undefined) return null;
+  const judgement = judgeQuietly(rest, invariants);
+  const verdict = verdictOf(judgement, history);
+  const remarks = verdict.gaps.length + verdict.limited + verdict.weakEvidence.length;
+  const isClean = judgement.scenarios[0]?.result === "pass" && remarks === 0;
+  return isClean ? { ...verdict, operations: verdict.operations + folded } : null;
+}
+
+export function verdictOf(judgement: Judgement, history: string): WindowVerdict {
   const [scenario] = judgement.scenarios;
-  if (scenario === undefined) throw new Error(`${path} has no requests`);
+  if (scenario === undefined) throw new Error(`${history} has no requests`);
   const failed = judgement.result === "fail" ? scenario.findings.filter((one) => weight(one) === "fail") : [];
   const subjectOf = subjectsIn(scenario.history);
   const found = failed.flatMap((finding) => reported(finding, history, subjectOf));

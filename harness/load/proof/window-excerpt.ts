@@ -1,5 +1,6 @@
 /** A short history from the file of a window. Each planted defect judges it again, and a whole window would take too long. */
 import { readFile } from "node:fs/promises";
+import { AttemptTemplates } from "../../history/attempt-templates.ts";
 import { HistoryBuilder } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
@@ -11,8 +12,7 @@ export const EXCERPT_KEYS_MAX = 50;
 export async function excerptOf(path: string): Promise<RunHistory> {
   const builder = new HistoryBuilder();
   const [keys, attempts, counts] = [new Set<string>(), new Set<string>(), new Map<string, number>()];
-  for (const line of (await readFile(path, "utf8")).trimEnd().split("\n")) {
-    const event = JSON.parse(line) as Event;
+  for (const event of eventsIn(await readFile(path, "utf8"))) {
     if (event.type === "invoked") {
       const { id, key, reference, endpoint } = event.attempt;
       const count = (counts.get(endpoint) ?? 0) + Number(!keys.has(key ?? reference));
@@ -24,4 +24,14 @@ export async function excerptOf(path: string): Promise<RunHistory> {
     if (event.type !== "completed" || attempts.has(event.attemptId)) builder.add(event);
   }
   return builder.build([], false);
+}
+
+function* eventsIn(text: string): Generator<Event> {
+  const templates = new AttemptTemplates();
+  for (const line of text.trimEnd().split("\n")) {
+    const event = JSON.parse(line) as Event;
+    if (event.type === "template") templates.add(event);
+    else if (event.type === "plain") yield* templates.eventsOf(event);
+    else yield event;
+  }
 }

@@ -13,11 +13,12 @@ import type { Stage } from "../../runner/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { AcceptedJobs } from "./accepted-jobs.ts";
-import { completedLine } from "./completed-line.ts";
+import { completedLine, invokedLine } from "./attempt-lines.ts";
 import { namesOf } from "./markers.ts";
 import { type FollowUpParts, OperationFollowUps } from "./operation-follow-ups.ts";
 import { hasFollowUps, type MixedOperation, type OperationMix } from "./operation-mix.ts";
 import type { OwnRequests } from "./own-requests.ts";
+import type { HeldAttempt } from "./plain-lines.ts";
 import { PublishedMessages } from "./published-messages.ts";
 import { type RequestResult, resultOf } from "./request-result.ts";
 import type { RequestKind, Requests } from "./requests.ts";
@@ -125,13 +126,14 @@ export class Operation {
   /** `dueAt`: its latency counts from then. Default: from when it is sent. */
   async send(transport: Transport, kind: RequestKind, dueAt?: Micros): Promise<Sent> {
     const { measured, stage, requests, meter, timeoutMs } = this.#parts;
-    const { journal } = this.window;
+    const { journal, plain } = this.window;
     const { version } = stage.sessions;
     const own = this.#own;
     const caller = own?.caller ?? measured.caller;
     const probe = this.#sent === 0 && this.step !== null ? meter.recovery?.probe(this.begunAt) : undefined;
     let attemptId = "";
     let attempt: Attempt | undefined;
+    let held: HeldAttempt | undefined;
     let headers: Headers = {};
     let from = 0;
     let outcome: Outcome;
@@ -154,25 +156,27 @@ export class Operation {
           journal.record({ type: "invoked", at: from, attempt });
           return built.request;
         }
-        const { id, request, text } = requests.write(this.mixed, kind, replica, this.names);
-        attemptId = id;
-        announceObject(stage, this.mixed.name, request.body);
+        const written = requests.write(this.mixed, kind, replica, this.names);
+        attemptId = written.id;
+        announceObject(stage, this.mixed.name, written.request.body);
         from = stage.now();
-        journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
-        return request;
+        if (plain !== null && this.#sent === 1 && this.step !== null) held = plain.hold(written, this.names, from);
+        else journal.recordText(invokedLine(from, written.text));
+        return written.request;
       });
     }
     meter.inFlight -= 1;
     const at = stage.now();
+    let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
     if (attemptId !== "") {
       const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
-      journal.recordText(completedLine(at, attemptId, recorded));
+      if (held !== undefined) plain?.end(held, at, recorded, result === "success" && this.#sent === 1);
+      else journal.recordText(completedLine(at, attemptId, recorded));
     }
     if (own !== null && attempt !== undefined) {
       this.#jobs ??= [];
       this.#parts.jobs.note(own, this.#jobs, attempt, outcome);
     }
-    let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
     if (refusesToken(outcome) && stage.sessions.loginOf(caller) !== undefined) {
       if (version === stage.sessions.version) await stage.sessions.renew(caller);
       result = "failed";

@@ -3,6 +3,7 @@
  * built as a scenario builds it, and cut into pieces at its names. All others are filled in, because building a request
  * takes longer than sending it.
  */
+import { GAPS } from "../../model/run/plain-attempt.ts";
 import { filledPath } from "../../model/target/payload-format.ts";
 import type { BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
@@ -17,6 +18,10 @@ export interface LoadAttempt {
   readonly request: LoadRequest;
   /** The attempt as the history records it, in JSON. */
   readonly text: string;
+  /** The same with gaps for its names, as `TemplateEvent.attempt`. */
+  readonly template: string;
+  /** Null: it holds no `${number}`. */
+  readonly number: string | null;
 }
 
 export class RequestTemplate {
@@ -27,6 +32,7 @@ export class RequestTemplate {
   readonly #namedHeaders: readonly { readonly index: number; readonly value: TextTemplate }[];
   readonly #body: TextTemplate;
   readonly #text: TextTemplate;
+  readonly #withGaps: string;
   /** `${number}` is a hash, which most requests can spare. */
   readonly #hasNumber: boolean;
 
@@ -43,6 +49,7 @@ export class RequestTemplate {
       .filter(({ value }) => value.hasNames);
     this.#body = new TextTemplate(request.body, texts);
     this.#text = new TextTemplate(JSON.stringify(attempt), texts);
+    this.#withGaps = this.#text.fill([`"${GAPS.id}"`, `"${GAPS.operation}"`, GAPS.reference, GAPS.key, GAPS.number]);
   }
 
   fill(id: string, names: OperationNames): LoadAttempt {
@@ -62,6 +69,8 @@ export class RequestTemplate {
       key,
       request: { method: request.method, path: this.#path.fill(texts), headers, body },
       text: this.#text.fill(texts),
+      template: this.#withGaps,
+      number: texts[4] ?? null,
     };
   }
 }

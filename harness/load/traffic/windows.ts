@@ -11,6 +11,7 @@ import type { Micros } from "../../model/target/operation.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { windowPrefix } from "./markers.ts";
+import { PlainLines } from "./plain-lines.ts";
 
 /** The judge holds one window in memory. */
 const OPERATIONS_MAX = 2_000;
@@ -25,6 +26,8 @@ export interface Window {
   readonly number: number;
   readonly prefix: string;
   readonly journal: Journal;
+  /** Null: each attempt gets its full lines. */
+  readonly plain: PlainLines | null;
   readonly openedAt: Micros;
   /** When its last operation began. */
   enteredAt: Micros;
@@ -45,6 +48,7 @@ export class Windows {
   readonly #facts: RunFacts;
   readonly #directory: string;
   readonly #onClosed: OnClosed;
+  readonly #isShort: boolean;
   readonly #open = new Set<Window>();
   readonly #closing = new Set<Promise<void>>();
   #faults: readonly Event[] = [];
@@ -52,8 +56,9 @@ export class Windows {
   #count = 0;
   #closed = NO_OPERATIONS;
 
-  /** `onClosed` is called when the file of a window is complete. */
-  constructor(stage: Stage, facts: RunFacts, directory: string, onClosed: OnClosed) {
+  /** `isShort`: a plain success gets one short line. `onClosed` is called when the file of a window is complete. */
+  constructor(stage: Stage, facts: RunFacts, directory: string, isShort: boolean, onClosed: OnClosed) {
+    this.#isShort = isShort;
     this.#stage = stage;
     this.#facts = facts;
     this.#directory = directory;
@@ -114,7 +119,8 @@ export class Windows {
     });
     for (const event of this.#faults) journal.record(event);
     const prefix = windowPrefix(this.#stage.runId, number);
-    const window = { number, prefix, journal, openedAt: now, enteredAt: now, operations: 0, holders: 1 };
+    const plain = this.#isShort ? new PlainLines(journal) : null;
+    const window = { number, prefix, journal, plain, openedAt: now, enteredAt: now, operations: 0, holders: 1 };
     this.#open.add(window);
     return window;
   }
@@ -122,6 +128,7 @@ export class Windows {
   #close(window: Window): void {
     if (!this.#open.delete(window)) return;
     this.#closed = joinedSpan(this.#closed, spanOf(window));
+    window.plain?.writeOpen();
     const closing = window.journal[Symbol.asyncDispose]().then(() => {
       this.#closing.delete(closing);
       this.#onClosed(window.number, spanOf(window));

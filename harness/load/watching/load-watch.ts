@@ -86,6 +86,10 @@ export class LoadWatch implements AsyncDisposable {
    */
   async advance(time: Micros, isOver: boolean): Promise<boolean> {
     const { sent } = this.parts;
+    if (this.#isBlind) {
+      this.bookedUntil = time;
+      return false;
+    }
     // A pause between the two clocks would make every commit look later, and a setup's write like the operation's.
     this.#startMs = Math.max(...[1, 2, 3].map(() => Date.now() - this.#context.now() / 1000));
     const wanted = Math.min(this.bookedUntil + STEP_MICROS, isOver ? time : time - BOOKING_LAG_MICROS);
@@ -103,6 +107,7 @@ export class LoadWatch implements AsyncDisposable {
 
   /** The events that end the history of a closed window. */
   eventsOf(window: number): readonly Event[] {
+    if (this.#isBlind) return [];
     const { sent, changed } = this.parts;
     const { stage, now } = this.#context;
     const at = now();
@@ -173,6 +178,11 @@ export class LoadWatch implements AsyncDisposable {
     for (const window of windows) this.parts.sent.forget(window);
     this.tables?.forget();
     this.calls?.forget();
+  }
+
+  /** There is no stream, no mock, and no job that comes back after a fault. So the windows need not be read. */
+  get #isBlind(): boolean {
+    return this.calls === null && this.streams.found.logs.length === 0 && this.settings.comesBackMs === null;
   }
 
   #spanOf(fromMs: number, untilMs: number): Span {

@@ -15,6 +15,7 @@ import type { Block } from "./lock-wait.ts";
 import type { Minimised } from "./minimised.ts";
 import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
 import type { RuleReading } from "./owner-rules.ts";
+import type { PlainEvent, TemplateEvent } from "./plain-attempt.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { RelatedGroup } from "./related.ts";
@@ -271,6 +272,8 @@ export type Event =
       /** How often the request was sent again with a new token after a 401. Left out: never. */
       readonly renewals?: number;
     }
+  | TemplateEvent
+  | PlainEvent
   | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
   | { readonly type: "setup"; readonly at: Micros; readonly scenario: string; readonly setup: LoadSetup }
   | { readonly type: "follow-up"; readonly at: Micros; readonly scenario: string; readonly sent: SentFollowUp }

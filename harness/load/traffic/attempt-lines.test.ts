@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Outcome } from "../../model/target/operation.ts";
-import { completedLine } from "./completed-line.ts";
+import { completedLine } from "./attempt-lines.ts";
 
 test("the line of an outcome is the one that a journal writes", () => {
   const response = {

@@ -1,0 +1,32 @@
+/** The lines of an attempt and of its outcome, as `JSON.stringify` writes their events, but faster. */
+import type { Body, Headers, Micros, Outcome } from "../../model/target/operation.ts";
+
+/** Responses with the same head share one object. */
+let last: { readonly headers: Headers; readonly json: string } | null = null;
+
+/** `attempt`: in JSON. */
+export function invokedLine(at: Micros, attempt: string): string {
+  return `{"type":"invoked","at":${at},"attempt":${attempt}}`;
+}
+
+/** `attemptId` needs no escapes. */
+export function completedLine(at: Micros, attemptId: string, outcome: Outcome): string {
+  return `{"type":"completed","at":${at},"attemptId":"${attemptId}","outcome":${outcomeJson(outcome)}}`;
+}
+
+function outcomeJson(outcome: Outcome): string {
+  if (outcome.kind !== "responded") return JSON.stringify(outcome);
+  const { status, headers, body } = outcome;
+  return `{"kind":"responded","status":${status},"headers":${headersJson(headers)},"body":${bodyJson(body)}}`;
+}
+
+export function headersJson(headers: Headers): string {
+  if (last?.headers !== headers) last = { headers, json: JSON.stringify(headers) };
+  return last.json;
+}
+
+export function bodyJson(body: Body): string {
+  return body.digest === undefined
+    ? `{"text":${JSON.stringify(body.text)},"bytes":${body.bytes}}`
+    : JSON.stringify(body);
+}
