@@ -52,6 +52,13 @@ test("the headline is the result", () => {
   ]);
 });
 
+test("a search says whether effects stayed single beyond the rate that it found", () => {
+  const steps = [stepOf(200, { kind: "confirm" }), stepOf(400, { kind: "overload", shed: 50 })];
+  expect(concluded(steps, [], { mode: "search" }).headline[1]).toBe(
+    "No duplicate in 412,000 operations. Effects stayed single at 400 operations/s too.",
+  );
+});
+
 test("shed load passes, unless a threshold limits it", () => {
   const steps = [stepOf(100, { shed: 60 })];
   expect(concluded(steps)).toMatchObject({ result: "pass", held: null });

@@ -4,7 +4,7 @@ import { counted } from "../core/counted.ts";
 import type { Harm } from "../model/target/harm.ts";
 import { singleQuestions } from "../report/reporters/questions.ts";
 import type { LoadFigures, LoadReport } from "./report/load-report.ts";
-import { isDuring } from "./report/load-steps.ts";
+import { isDuring, isOfSums, nounOf } from "./report/load-steps.ts";
 import { placesOf } from "./report/load-watched.ts";
 import { countText, percentText, rateText, timeText } from "./report/load-words.ts";
 
@@ -14,8 +14,12 @@ export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadR
   return [rateSentence(report, isGeneratorBehind), harmSentence(report) + heldRulesText(report)];
 }
 
-function nounOf({ isOfJourneys }: Concluded["load"]): string {
-  return isOfJourneys ? "journey" : "operation";
+/** A search goes beyond the rate that it has found. */
+function overloadText({ steps, load }: Concluded): string {
+  const overload = steps.find(({ kind, operations }) => kind === "overload" && operations > 0);
+  return overload === undefined
+    ? ""
+    : ` Effects stayed single at ${rateText(overload.offeredRate)} ${nounOf(load)}s/s too.`;
 }
 
 function heldRulesText({ watched, result }: Concluded): string {
@@ -52,7 +56,8 @@ function p99Of({ latencyMicros }: LoadFigures): string {
   return latencyMicros === null ? "" : ` at p99 ${timeText(latencyMicros.p99)}`;
 }
 
-function harmSentence({ judged, violations, steps, watched, load, weakEvidence = [] }: Concluded): string {
+function harmSentence(report: Concluded): string {
+  const { judged, violations, steps, watched, load, weakEvidence = [] } = report;
   const all = `${countText(judged.operations)} ${nounOf(load)}${judged.operations === 1 ? "" : "s"}`;
   const [worst] = violations;
   if (worst === undefined) {
@@ -64,9 +69,9 @@ function harmSentence({ judged, violations, steps, watched, load, weakEvidence =
     if (judged.gaps.length > 0) return `The check of ${all} is incomplete, so a duplicate may be hidden.`;
     if (!judged.hasGroundTruth) return `No duplicate in the responses of ${all}.`;
     const places = watched === undefined ? [] : placesOf(watched);
-    return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.`;
+    return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.${overloadText(report)}`;
   }
-  const step = steps.find((one) => isDuring(one, worst.atMs));
+  const step = isOfSums(worst, report) ? undefined : steps.find((one) => isDuring(one, worst.atMs));
   const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} ${nounOf(load)}s/s`;
   if (worst.rule !== undefined) return `The rule ${worst.rule} was broken${when}.`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];

@@ -30,9 +30,8 @@ import { lastRules, withRules } from "../watching/load-rules.ts";
 import { type Journey, routesOf } from "./journey.ts";
 import { journeyAims } from "./journey-aims.ts";
 import { type ReadyJourneys, ranOutText, readyJourneys } from "./ready-journeys.ts";
-import type { Sums } from "./sums.ts";
 import { Users } from "./users.ts";
-import { type Verdict, verdictOf } from "./verdict.ts";
+import { type Counts, type Ended, surplusSoFar, type Verdict, verdictOf } from "./verdict.ts";
 
 /** The sums are read after the traffic, so no harm is known before. */
 const JUDGE = { progress: { duplicated: 0, hasViolations: false } };
@@ -84,8 +83,16 @@ async function measure(
     );
   if (metrics !== undefined) metrics.measures = { meter, operations: Object.keys(shares), judge: JUDGE };
 
-  const { stillDown, gap } = await runTraffic(load, { stop, judge: JUDGE, usualMs: idle.latencyMs, progress });
-  const verdict = await lastVerdict(ready, load, before, options);
+  const counts: Counts = { books: clients.books, before, hasFaults: load.faults.length > 0 };
+  let earlier: Ended["earlier"];
+  const beforeOverload = async (): Promise<void> => {
+    await clients.finish(load.patientTransport);
+    // The last reading reports a store that cannot be read.
+    earlier = await surplusSoFar(ready, counts).catch(() => undefined);
+  };
+  const traffic = { stop, judge: JUDGE, usualMs: idle.latencyMs, progress };
+  const { stillDown, gap } = await runTraffic({ ...load, beforeOverload }, traffic);
+  const verdict = await lastVerdict(ready, load, { ...counts, earlier }, options);
   const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);
   const findings = withRules(verdict.findings, rules);
   const end = endOf(ready, stop.signal.reason, signal);
@@ -157,15 +164,13 @@ function journeyLoad(
 
 async function lastVerdict(
   ready: ReadyJourneys,
-  { clients, faults }: JourneyLoad,
-  before: Sums,
+  { clients }: JourneyLoad,
+  counts: Omit<Ended, "leftMs">,
   { deadline, progress }: LoadOptions,
 ): Promise<Verdict> {
   using _ = showTimeLeft(progress, deadline, "judge", () => "judging: looking for late effects");
   const leftMs = (): number => (1 - RESERVED_SHARE) * deadline.leftMs("judge");
-  const judging = clients
-    .settled()
-    .then(() => verdictOf(ready, { books: clients.books, before, hasFaults: faults.length > 0, leftMs }));
+  const judging = clients.settled().then(() => verdictOf(ready, { ...counts, leftMs }));
   const unread = (why: string): Verdict => ({ findings: gapOf(`the stores had not been read ${why}`), notes: [] });
   const verdict = await deadline.within("judge", judging).catch((error: unknown) => unread(`(${messageOf(error)})`));
   return verdict === TIME_IS_OVER ? unread(deadline.when) : verdict;

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { loadThresholdOf } from "../thresholds.ts";
 import { Books, type StepCounts } from "./books.ts";
 import type { JourneyStep } from "./journey.ts";
-import { type Counted, sumFindings } from "./sum-findings.ts";
-import type { Site } from "./sums.ts";
+import { type Counted, mayStillHide, sumFindings } from "./sum-findings.ts";
+import type { Site, Sums } from "./sums.ts";
 
 const SITES: readonly Site[] = [
   { name: "orders", kind: "rows", place: "orders" },
@@ -13,14 +13,21 @@ const SITES: readonly Site[] = [
 const RIGHT = { orders: 100, stock: -200, mails: 100 };
 
 /** 100 users have ordered two items each, and a job sends the mail. */
-function found(sums: Partial<typeof RIGHT>, counts: Partial<StepCounts> = {}, more: Partial<Counted> = {}) {
+function countedWith(counts: Partial<StepCounts> = {}, more: Partial<Counted> = {}): Counted {
   const unit = new Map(Object.entries({ orders: 1, stock: -2 }));
   const step = { script: { method: "POST" }, hasKey: true, unit } as unknown as JourneyStep;
   const books = new Books();
   Object.assign(books.of(step), { done: 100, repeats: 7, ...counts });
   const journeys = [{ name: "smoke", steps: [step], unit: new Map([...unit, ["mails", 1]]) }];
-  const counted = { file: {}, journeys, books, sites: SITES, late: new Set(["mails"]), hasFaults: false, ...more };
-  return sumFindings(counted, new Map(Object.entries({ ...RIGHT, ...sums }))).map(
+  return { file: {}, journeys, books, sites: SITES, late: new Set(["mails"]), hasFaults: false, ...more };
+}
+
+function grown(sums: Partial<typeof RIGHT>): Sums {
+  return new Map(Object.entries({ ...RIGHT, ...sums }));
+}
+
+function found(sums: Partial<typeof RIGHT>, counts: Partial<StepCounts> = {}, more: Partial<Counted> = {}) {
+  return sumFindings(countedWith(counts, more), grown(sums)).map(
     ({ site, harm, count, excuse }) => `${site.name} ${harm} ${count} ${excuse?.level ?? "fails"}`,
   );
 }
@@ -39,6 +46,16 @@ test("a request without a final response may have taken effect once, and no more
   expect(found({}, { open: 1 })).toEqual([]);
   expect(found({ orders: 101, stock: -202, mails: 101 }, { open: 1 })).toEqual([]);
   expect(found({ orders: 102 }, { open: 1 })).toEqual(["orders twice 1 fails"]);
+});
+
+test("users who stop later can hide an earlier surplus, unless the service has taken it back", () => {
+  const surplus = { orders: 102, stock: -204 };
+  const earlier = sumFindings(countedWith(), grown(surplus));
+  const hidden = (sums: Partial<typeof RIGHT>) =>
+    earlier.map((one) => mayStillHide(one, countedWith({ open: 5 }), grown(sums)));
+  expect(found(surplus, { open: 5 })).toEqual([]);
+  expect(hidden(surplus)).toEqual([true, true]);
+  expect(hidden({})).toEqual([false, false]);
 });
 
 test("the run of another user may do the work of one who stopped before its own", () => {

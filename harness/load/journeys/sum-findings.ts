@@ -26,6 +26,8 @@ export interface SumFinding {
   readonly harm: Harm | undefined;
   /** At least so many requests. */
   readonly count: number;
+  /** How far the sum is outside of what is due. Negative: below it. */
+  readonly excess: number;
   readonly expected: string;
   readonly actual: string;
   /** Those that move the sum. */
@@ -38,6 +40,13 @@ export interface SumFinding {
 export function sumFindings(counted: Counted, grown: Sums): readonly SumFinding[] {
   const all = counted.sites.flatMap((site) => findingAt(site, counted, grown.get(site.name) ?? 0) ?? []);
   return all.map((one) => ({ ...one, excuse: excuseOf(one, all, counted, grown) }));
+}
+
+/** Does a later sum still have room for an earlier surplus? Otherwise the service has taken it back. */
+export function mayStillHide({ site, excess }: SumFinding, { journeys, books, late }: Counted, grown: Sums): boolean {
+  const { least, most } = books.dueAt(site.name, journeys, late.has(site.name));
+  const rest = (grown.get(site.name) ?? 0) - excess;
+  return isSame(rest, least) || isSame(rest, most) || (least < rest && rest < most);
 }
 
 function findingAt(site: Site, { journeys, books, late }: Counted, found: number): SumFinding | undefined {
@@ -58,6 +67,7 @@ function findingAt(site: Site, { journeys, books, late }: Counted, found: number
     site,
     harm: isOneWay ? harm : undefined,
     count: Math.max(1, Math.round(Math.max(least - found, found - most) / size)),
+    excess: found > most ? found - most : found - least,
     expected: isSame(least, most) ? numberText(most) : `${numberText(least)} to ${numberText(most)}`,
     actual: numberText(found),
     steps: late.has(site.name) ? [] : steps,

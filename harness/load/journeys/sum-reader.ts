@@ -26,6 +26,8 @@ export class SumReader implements AsyncDisposable {
   readonly sites = new Map<string, Site>();
   /** Also the empty ones. */
   readonly tables = new Set<string>();
+  /** The sites of calls that were executed without a key. */
+  readonly keyless = new Set<string>();
   readonly #calls = new Map<string, number>();
   readonly #refusals = new Set<string>();
   readonly #keys = new RecentMap<string, true>(KEYS_MAX);
@@ -108,6 +110,7 @@ export class SumReader implements AsyncDisposable {
     if (call.result === "undeclared") this.#refusals.add(`the mock refused ${name}: add \`${routeLine(call)}\``);
     if (call.result !== "executed" || call.noun === null || (key && this.#keys.get(`${name} ${key}`))) return;
     if (key) this.#keys.set(`${name} ${key}`, true);
+    else this.keyless.add(name);
     this.sites.set(name, { name, kind: "calls", place: name, dependency: call.dependency });
     this.#calls.set(name, (this.#calls.get(name) ?? 0) + 1);
   }

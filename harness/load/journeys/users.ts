@@ -98,11 +98,14 @@ export class Users implements LoadClients {
     const { now, stop } = this.#parts;
     const endAt = now() + LAST_RETRIES.withinMicros;
     this.#active += 1;
-    for (const { user, step, next, begunAt } of this.#unresolved.splice(0)) {
+    for (const one of [...this.#unresolved]) {
+      const { user, step, next, begunAt } = one;
       if (stop.signal.aborted || now() > endAt || now() - begunAt > LAST_RETRIES.ageMicros) continue;
       const counts = this.books.of(step);
       counts.repeats += 1;
       if ((await user.send(step, transport)).is !== "recorded") continue;
+      // The others stay for the next call.
+      this.#unresolved.splice(this.#unresolved.indexOf(one), 1);
       counts.open -= 1;
       counts.done += 1;
       if (next) this.books.of(next).unsent += 1;

@@ -11,18 +11,25 @@ import type { Books } from "./books.ts";
 import { QUIET_MS } from "./clean-plays.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
-import { findingText, type SumFinding, sumFindings } from "./sum-findings.ts";
+import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
 /** A job that a fault has met may wait for its lease. */
 const AFTER_FAULT_MS = 65_000;
+/** A search waits this long for late work before its overload. */
+const BEFORE_OVERLOAD_MS = 10_000;
 const SHOWN_MAX = 4;
 
-interface Ended {
+export interface Counts {
   readonly books: Books;
   readonly before: Sums;
   readonly hasFaults: boolean;
+}
+
+export interface Ended extends Counts {
   readonly leftMs: () => number;
+  /** The sums that were too high before the overload of a search. Undefined: they were not read then. */
+  readonly earlier?: readonly SumFinding[] | undefined;
 }
 
 export interface Verdict {
@@ -30,17 +37,27 @@ export interface Verdict {
   readonly notes: readonly string[];
 }
 
-export async function verdictOf(ready: ReadyJourneys, { books, before, hasFaults, leftMs }: Ended): Promise<Verdict> {
+/** Call it while no user is at work. Undefined: the service did not come to rest. */
+export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promise<readonly SumFinding[] | undefined> {
+  const { isQuiet, found } = await settledSums(ready, counts, ready.plays.quietMs, BEFORE_OVERLOAD_MS);
+  return isQuiet ? found.filter(({ harm, excuse }) => harm === "twice" && !excuse) : undefined;
+}
+
+async function settledSums(ready: ReadyJourneys, counts: Counts, quietMs: number, withinMs: number) {
   const { reader, plays, journeys, stage } = ready;
+  const sites = judgedSites(ready);
+  const end = await reader.settled(quietMs, withinMs, (name) => sites.some((site) => site.name === name));
+  const counted = { ...counts, file: stage.target.file, journeys, sites, late: plays.late };
+  const grown = growth(counts.before, end.sums);
+  return { ...end, found: sumFindings(counted, grown), hides: (one: SumFinding) => mayStillHide(one, counted, grown) };
+}
+
+export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Verdict> {
+  const { reader, plays, journeys, stage } = ready;
+  const { books, hasFaults, leftMs, earlier } = ended;
   const { file } = stage.target;
   const sites = judgedSites(ready);
-  const look = async (quietMs: number) => {
-    const end = await reader.settled(quietMs, leftMs(), (name) => sites.some((site) => site.name === name));
-    return {
-      ...end,
-      found: sumFindings({ file, journeys, books, sites, late: plays.late, hasFaults }, growth(before, end.sums)),
-    };
-  };
+  const look = (quietMs: number) => settledSums(ready, ended, quietMs, leftMs());
   let end = await look(plays.quietMs);
   const isCut = (file.work?.comesBackMs ?? 0) > leftMs();
   const patienceEnd =
@@ -66,6 +83,10 @@ export async function verdictOf(ready: ReadyJourneys, { books, before, hasFaults
   const violations = violationsOf(
     found.filter(({ excuse }) => !excuse),
     ready,
+    earlier,
+  );
+  const hidden = (earlier ?? []).filter(
+    (one) => end.hides(one) && !found.some(({ site }) => site.name === one.site.name),
   );
   const stopped = books.stopped;
   const limits = limitsOf(ready, sites);
@@ -77,6 +98,10 @@ export async function verdictOf(ready: ReadyJourneys, { books, before, hasFaults
     violations,
     gaps: [
       ...excused("gap"),
+      ...hidden.map(
+        (one) =>
+          `before the overload, ${findingText(one)}. Users who stopped halfway hide that in the last sums: run the load with a --rate that the service holds`,
+      ),
       ...limits.gaps,
       ...(end.isQuiet ? [] : ["the service had not ended its work when the time was over"]),
     ],
@@ -165,12 +190,18 @@ function limitsOf({ changes, reader, plays, journeys, stage }: ReadyJourneys, si
 }
 
 /** One for each harm. A sum without a direction joins the worst one. */
-function violationsOf(found: readonly SumFinding[], ready: ReadyJourneys): readonly LoadViolation[] {
+function violationsOf(
+  found: readonly SumFinding[],
+  ready: ReadyJourneys,
+  earlier: Ended["earlier"],
+): readonly LoadViolation[] {
   const worst = (["twice", "lost"] as const).find((harm) => found.some((one) => one.harm === harm));
   return [...grouped(found, ({ harm }) => harm ?? worst)].map(([harm, own]) => {
     const [{ expected, actual }] = own;
     const { id, statement } = harm === "lost" ? acknowledgedEffectExists : atMostOneEffect;
     const more = own.length > SHOWN_MAX ? `; and ${counted(own.length - SHOWN_MAX, "other sum")}` : "";
+    const began = earlier?.length ? "It began before the overload. " : "No sum was too high before the overload. ";
+    const when = harm === "twice" && earlier !== undefined ? began : "";
     return {
       invariant: id,
       statement,
@@ -178,7 +209,7 @@ function violationsOf(found: readonly SumFinding[], ready: ReadyJourneys): reado
       ...(harm && { harm }),
       count: Math.max(...own.map((one) => (one.harm === harm ? one.count : 0))),
       atMs: ready.stage.now() / 1000,
-      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${causeOf(own)}`,
+      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${when}${causeOf(own, ready)}`,
       expected,
       actual,
       key: null,
@@ -190,7 +221,7 @@ function violationsOf(found: readonly SumFinding[], ready: ReadyJourneys): reado
 }
 
 /** A sum names no request. The routes that move the most of the wrong sums are the suspects. */
-function causeOf(found: readonly SumFinding[]): string {
+function causeOf(found: readonly SumFinding[], { reader }: ReadyJourneys): string {
   const again = found.flatMap(({ steps, site }) =>
     steps.filter((one) => one.isOnce && one.repeat?.adds.has(site.name)),
   );
@@ -206,5 +237,10 @@ function causeOf(found: readonly SumFinding[]): string {
     again.length > 0
       ? `A repeat of ${routes.join(" and of ")} runs again`
       : `That is the work of ${routes.join(" or ") || "a job"}`;
-  return `${cause}. \`idemproof run${routes.length === 1 ? ` --route '${routes[0]}'` : ""}\` looks for the steps and a repair`;
+  // A mock executes a key once, and a request that ran again would have left rows too.
+  const hasNewKeys = found.every(
+    ({ site, harm }) => site.kind === "calls" && harm === "twice" && !reader.keyless.has(site.name),
+  );
+  const keys = hasNewKeys ? ". Each executed call had another key, so the service repeats a call with a new key" : "";
+  return `${cause}${keys}. \`idemproof run${routes.length === 1 ? ` --route '${routes[0]}'` : ""}\` looks for the steps and a repair`;
 }

@@ -1,5 +1,5 @@
 /** What the result, the terminal, and the page of a load all ask about its steps. */
-import type { LoadReport, LoadStep } from "./load-report.ts";
+import type { LoadReport, LoadStep, LoadViolation } from "./load-report.ts";
 
 /** The generator fell behind in this step. */
 export function isLate({ lateMicros, notStarted }: LoadStep, { load }: Pick<LoadReport, "load">): boolean {
@@ -9,4 +9,14 @@ export function isLate({ lateMicros, notStarted }: LoadStep, { load }: Pick<Load
 /** The start of a step is rounded to a millisecond, so its first request can seem to come before it. */
 export function isDuring({ atMs, durationMs }: LoadStep, ms: number): boolean {
   return atMs <= ms + 1 && ms < atMs + durationMs;
+}
+
+/** The sums of a journey are read after the traffic, so they show no time and no request. */
+export function isOfSums({ rule }: LoadViolation, { load }: Pick<LoadReport, "load">): boolean {
+  return load.isOfJourneys === true && rule === undefined;
+}
+
+/** What a rate counts. */
+export function nounOf({ isOfJourneys }: LoadReport["load"]): string {
+  return isOfJourneys ? "journey" : "operation";
 }

@@ -9,6 +9,7 @@ import { type Colors, mark, paint } from "../../report/reporters/terminal/termin
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport, LoadViolation } from "./load-report.ts";
+import { isOfSums } from "./load-steps.ts";
 import { doubtLines, watchedLines } from "./load-watched.ts";
 import { countText, thresholdText } from "./load-words.ts";
 
@@ -47,7 +48,7 @@ export function loadTerminal(
         .map((one) => `${mark(STATES[one.recovery], colors)} ${disruptionText(one)}`),
       ...thresholds.map((one) => `${mark(STATES[one.result], colors)} ${thresholdText(one)}`),
     ],
-    ...violations.map((one) => violationLines(one, colors, pathOf)),
+    ...violations.map((one) => violationLines(one, report, colors, pathOf)),
     // Violations and thresholds have their own lines.
     report.reasons
       .slice(violations.length)
@@ -85,12 +86,17 @@ function baselineLines({ baseline }: LoadReport, colors: Colors): string[] {
   return [`${baselineTitle(baseline)}:`, ...aligned(rows), ...warnings];
 }
 
-function violationLines(violation: LoadViolation, colors: Colors, pathOf: (file: string) => string): string[] {
+function violationLines(
+  violation: LoadViolation,
+  report: LoadReport,
+  colors: Colors,
+  pathOf: (file: string) => string,
+): string[] {
   const { invariant, statement, count, message, atMs, history, page } = violation;
   const evidence = page ?? history;
   return [
     `${mark("fail", colors)} ${statement} (${invariant}): violated ${count === 1 ? "once" : `${countText(count)} times`}`,
-    `  at ${(atMs / 1000).toFixed(1)} s: ${message}`,
+    `  ${isOfSums(violation, report) ? "after the load" : `at ${(atMs / 1000).toFixed(1)} s`}: ${message}`,
     ...(evidence === null ? [] : [`  evidence: ${pathOf(evidence)}`]),
   ];
 }

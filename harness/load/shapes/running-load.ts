@@ -57,6 +57,8 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter"> {
   readonly deadline: Deadline;
   /** Starts the deadline. Call it when the last operation has begun, before any wait. */
   endTraffic(): void;
+  /** A search calls it when the service is idle. */
+  beforeOverload?(): Promise<void>;
   /** The load is to end. */
   readonly signal: AbortSignal;
 }

@@ -44,6 +44,7 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     await injectFaults(load, step, () => runOpenStep(load, step));
     await untilIdle(load, usualMs);
   }
+  if (!signal.aborted) await load.beforeOverload?.();
   if (signal.aborted) return;
   const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs);
   const { from, until } = await runOpenStep(load, flat("overload", rate * OVERLOAD.factor, overloadMs));

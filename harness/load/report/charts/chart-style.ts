@@ -26,9 +26,9 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .band.harmed { fill: var(--harm); fill-opacity: 0.11; }
 .fault-ticks { stroke: var(--fault); }
 .level { fill: none; stroke: var(--held); stroke-width: 1.25; }
+.broken-dot { fill: var(--fault); stroke: var(--bg); }
 .held-dot { fill: var(--held); stroke: var(--bg); }
-.speck { fill: var(--work); fill-opacity: 0.55; }
-h1.result { display: block; font-size: 27px; line-height: 33px; text-wrap: pretty; }
+h1.result { display: block; color: var(--ink); font-size: 27px; line-height: 33px; text-wrap: pretty; }
 h1.result span { display: block; }
 h1.result + p { max-width: none; }
 .count.totals { gap: 2px 24px; justify-content: start; }
@@ -44,6 +44,9 @@ h1.result + p { max-width: none; }
 .hover { fill: transparent; }
 .hover:hover { fill: var(--ink); fill-opacity: 0.08; }
 .legend li { display: inline-flex; align-items: center; gap: 6px; margin-inline-end: 14px; font-size: 12px; color: var(--soft); }
+.legend svg { flex: none; }
+.pic.routes { max-width: 800px; }
+.pic.percentiles { max-width: 460px; }
 .part { fill: var(--work-tint); stroke: var(--work); }
 .part.indexes { fill: var(--raised); }
 .part.bloat { fill: var(--bg); stroke-dasharray: 3 3; }
@@ -70,7 +73,7 @@ h1.result { font-size: 23px; line-height: 28px; }
 }
 @media (forced-colors: active) {
 .curve, .whisker, .zero, .open, .naive, .level { stroke: CanvasText !important; }
-.dot, .speck, .held-dot { fill: CanvasText; }
+.dot, .held-dot, .broken-dot { fill: CanvasText; }
 .area, .shortfall { fill: none; }
 }
 `;

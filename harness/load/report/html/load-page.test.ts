@@ -87,3 +87,26 @@ test("durations never round to 60 s or to 1000 ms", () => {
   expect([59_990, 90_000, 8_100_000].map(clockText)).toEqual(["1 min", "1 min 30 s", "2 h 15 min"]);
   expect([0.254, 999.9, 1_500].map(durationText)).toEqual(["0.25 ms", "1 s", "1.5 s"]);
 });
+
+test("each chart has a legend for its marks", () => {
+  const legends = [...mainOf(failed).matchAll(/<ul class="legend">.*?<\/ul>/g)].join().replace(/<[^>]*>/g, " ");
+  for (const words of ["offered, not achieved", "highest rate held", "overload", "not held", "violations"])
+    expect(legends).toContain(words);
+});
+
+test("no chart plots a single point", () => {
+  expect(textOf(search)).toContain("Latency (p99) at each rate");
+  for (const report of [short, closed]) {
+    expect(textOf(report)).not.toContain("at each rate");
+    expect(textOf(report)).toContain("Latency by percentile");
+  }
+  expect(textOf(short)).toContain("over time");
+  expect(textOf(loadSketch([["rate", 850]], {}, { stepMs: 1_000, pointsPerStep: 1 }))).not.toContain("over time");
+});
+
+test("the sums of a journey get no time, which they cannot show", () => {
+  const violations = failed.violations.map((one) => ({ ...one, history: null, page: null, attempts: [] }));
+  const text = textOf({ ...failed, violations, load: { ...failed.load, isOfJourneys: true } });
+  expect(text).toContain("It broke at 900 journeys/s");
+  expect(text).not.toMatch(/came after|already removed/);
+});

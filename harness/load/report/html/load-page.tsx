@@ -15,12 +15,14 @@ import { doubtLines, watchedLines } from "../load-watched.ts";
 import { LOAD_INTERRUPTED, machineText } from "../load-words.ts";
 import { LoadBaseline } from "./load-baseline.tsx";
 import { headroomOf } from "./load-marks.tsx";
+import { PercentileChart } from "./load-percentiles.tsx";
 import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
 import { LoadThresholds, Operations, Requests, Shards, Steps } from "./load-sections.tsx";
+import { hasCourse } from "./load-slices.ts";
 import { Summary } from "./load-summary.tsx";
 import { modeText } from "./load-texts.ts";
-import { PeakChart, ThroughputChart } from "./load-throughput.tsx";
-import { LatencyChart, RateChart } from "./load-time-charts.tsx";
+import { hasCurve, PeakChart, ThroughputChart } from "./load-throughput.tsx";
+import { LatencyChart, RateChart, TimeLegend } from "./load-time-charts.tsx";
 import { LoadViolations } from "./load-violations.tsx";
 
 const TEXT_CHARACTERS_MAX = 4_000;
@@ -96,21 +98,27 @@ function Charts({ report }: { report: LoadReport }): VNode {
   const hasPeak = report.peak !== null;
   const faults = listedFaults(report).length;
   // Both columns end at the same height.
-  const room = 318 + headroomOf(report) - (hasPeak ? 138 : 0) - (faults > 0 ? 36 + 22 * faults : 0);
+  const room = 338 + headroomOf(report) - (hasPeak ? 138 : 0) - (faults > 0 ? 36 + 22 * faults : 0);
   return (
     <div class="next charts">
-      <div>
-        <h2>{`${report.load.isOfJourneys ? "Journeys" : "Operations"} per second`}</h2>
-        <RateChart report={report} />
-        <h2>Latency</h2>
-        <LatencyChart report={report} />
-      </div>
+      {hasCourse(report) && (
+        <div>
+          <h2>{`${report.load.isOfJourneys ? "Journeys" : "Operations"} per second`}</h2>
+          <RateChart report={report} />
+          <h2>Latency of requests</h2>
+          <LatencyChart report={report} />
+          <TimeLegend report={report} />
+        </div>
+      )}
       <div>
         {hasPeak && <h2>Peak throughput</h2>}
         <PeakChart report={report} />
         <FaultList report={report} />
-        <h2>Latency (p99) against throughput</h2>
-        <ThroughputChart report={report} height={Math.max(150, room)} />
+        {hasCurve(report) ? (
+          <ThroughputChart report={report} height={Math.max(150, room)} />
+        ) : (
+          <PercentileChart report={report} />
+        )}
       </div>
     </div>
   );

@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import type { LoadReport } from "../load-report.ts";
 import { percentText } from "../load-words.ts";
+import { Legend, SWATCHES } from "./load-legend.tsx";
 import { latencyMs, latencyText, perSecond } from "./load-texts.ts";
 
 const WIDTH = 800;
@@ -12,27 +13,35 @@ export function RouteChart({ report: { figures } }: { report: LoadReport }): VNo
   const rows = Object.entries(figures.byOperation ?? {}).filter(([, own]) => own.requests > 0);
   const mostMs = Math.max(0.001, ...rows.map(([, own]) => latencyMs(own, "p99") ?? 0));
   return (
-    <svg class="pic" viewBox={`0 0 ${WIDTH} ${rows.length * ROW}`} width={WIDTH} role="img">
-      <title>Latency at p50 (dark) and at p99 (light)</title>
-      {rows.map(([name, own], index) => (
-        <g key={name} transform={`translate(0 ${index * ROW})`}>
-          <text y={14} class="b">
-            {name.slice(0, NAME_CHARACTERS_MAX)}
-          </text>
-          <text x={WIDTH} y={14} class={own.errors > 0 ? "s f" : "s"} text-anchor="end">
-            {`${perSecond(own.achievedRate)}, p50 ${latencyText(own, "p50")}, p99 ${latencyText(own, "p99")}, errors ${percentText(own.errors / own.requests)}`}
-          </text>
-          {(["p99", "p50"] as const).map((one) => (
-            <rect
-              key={one}
-              class={one === "p50" ? "dot" : "part"}
-              y={19}
-              width={Math.round(((latencyMs(own, one) ?? 0) / mostMs) * WIDTH)}
-              height={8}
-            />
-          ))}
-        </g>
-      ))}
-    </svg>
+    <>
+      <Legend
+        entries={[
+          [SWATCHES.dark, "latency at p50"],
+          [SWATCHES.light, "latency at p99"],
+        ]}
+      />
+      <svg class="pic routes" viewBox={`0 0 ${WIDTH} ${rows.length * ROW}`} width={WIDTH} role="img">
+        <title>Latency at p50 (dark) and at p99 (light)</title>
+        {rows.map(([name, own], index) => (
+          <g key={name} transform={`translate(0 ${index * ROW})`}>
+            <text y={14} class="b">
+              {name.slice(0, NAME_CHARACTERS_MAX)}
+            </text>
+            <text x={WIDTH} y={14} class={own.errors > 0 ? "s f" : "s"} text-anchor="end">
+              {`${perSecond(own.achievedRate)}, p50 ${latencyText(own, "p50")}, p99 ${latencyText(own, "p99")}, errors ${percentText(own.errors / own.requests)}`}
+            </text>
+            {(["p99", "p50"] as const).map((one) => (
+              <rect
+                key={one}
+                class={one === "p50" ? "dot" : "part"}
+                y={19}
+                width={Math.round(((latencyMs(own, one) ?? 0) / mostMs) * WIDTH)}
+                height={8}
+              />
+            ))}
+          </g>
+        ))}
+      </svg>
+    </>
   );
 }

@@ -5,11 +5,11 @@ import { counted } from "../../../report/reporters/counted.ts";
 import { Facts, Figures, sentence, ThresholdMark } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText } from "../charts/chart-axis.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
-import { isLate } from "../load-steps.ts";
+import { isLate, nounOf } from "../load-steps.ts";
 import { countOf, NOTHING, percentText, rateText } from "../load-words.ts";
 import { RATE_KINDS } from "./load-limit.ts";
 import { RouteChart } from "./load-routes.tsx";
-import { hasViolation } from "./load-slices.ts";
+import { hasCourse, hasViolation } from "./load-slices.ts";
 import { latencyText, STEP_NAMES, shareText } from "./load-texts.ts";
 import { RequestChart } from "./load-time-charts.tsx";
 
@@ -92,7 +92,7 @@ export function Steps({ report }: Props): VNode | null {
   return (
     <section id="steps">
       <h2>Steps</h2>
-      <p>Rates count operations. Latency counts from when a request was due. Errors include shed requests.</p>
+      <p>{`Rates count ${nounOf(report.load)}s. Latency counts from when a request was due. Errors include shed requests.`}</p>
       <Figures
         label="Steps"
         head={["step", "result", "began", "lasted", ...FIGURES_HEAD]}
@@ -145,7 +145,7 @@ export function Shards({ report: { shards = [], total, result } }: Props): VNode
 }
 
 export function Requests({ report }: Props): VNode {
-  const { total, timeline, judged, load } = report;
+  const { total, judged, load } = report;
   const { duplicates, retries, mismatches } = load.mix;
   const mix = `${duplicates} % of the operations had simultaneous duplicates, ${retries} % a late retry, and ${mismatches} % a mismatch`;
   const ofRequests = (count: "shed" | "errors"): string =>
@@ -155,7 +155,7 @@ export function Requests({ report }: Props): VNode {
       <h2>Requests</h2>
       <p>{`${sentence(mix)} Shed means 429, 503, or no response within ${durationText(load.timeoutMs)}.`}</p>
       <div class="next charts">
-        {timeline.length > 0 && (
+        {hasCourse(report) && (
           <div>
             <h3>Requests per second, with duplicates and retries</h3>
             <RequestChart report={report} />

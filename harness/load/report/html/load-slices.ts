@@ -10,7 +10,12 @@ export function wholePoints({ timeline }: LoadReport): readonly LoadPoint[] {
   return timeline.filter(({ durationMs }) => durationMs >= fullMs / 2);
 }
 
-export function pointsIn(step: LoadStep, report: LoadReport): readonly LoadPoint[] {
+/** A chart over time needs more than one point. */
+export function hasCourse(report: LoadReport): boolean {
+  return wholePoints(report).length > 1;
+}
+
+function pointsIn(step: LoadStep, report: LoadReport): readonly LoadPoint[] {
   return wholePoints(report).filter((point) => step.atMs <= point.atMs && endOf([point]) <= endOf([step]));
 }
 

@@ -5,6 +5,7 @@ import { Facts } from "../../../report/reporters/html/page-parts.tsx";
 import { isQuestion } from "../../../report/reporters/questions.ts";
 import { clockText, largest } from "../charts/chart-axis.ts";
 import type { LoadReport, LoadStep } from "../load-report.ts";
+import { isOfSums, nounOf } from "../load-steps.ts";
 import { countOf, percentText, rateText } from "../load-words.ts";
 import { limitOf } from "./load-limit.ts";
 import { latencyText, perSecond, recoveryText, shareText } from "./load-texts.ts";
@@ -20,6 +21,7 @@ export function Summary({ report }: { report: LoadReport }): VNode {
         <p>
           {report.ending === "interrupted" && `Interrupted after ${clockText(report.total.durationMs)}. `}
           {report.load.mode === "connections" ? <Peak report={report} /> : <Break report={report} />}
+          <Overload report={report} />
           <FirstViolation report={report} />
         </p>
       </div>
@@ -37,7 +39,7 @@ function Break({ report }: { report: LoadReport }): VNode | string | null {
     return (
       <>
         {held === null ? "It did not hold " : "It broke at "}
-        <strong>{`${rateText(broken.offeredRate)} operations/s`}</strong>
+        <strong>{`${rateText(broken.offeredRate)} ${nounOf(report.load)}s/s`}</strong>
         {`: ${symptomsOf(broken)}.`}
         {briefly > broken.offeredRate * 1.05 && ` Short trials held up to ${perSecond(briefly)}.`}
       </>
@@ -61,6 +63,12 @@ function Break({ report }: { report: LoadReport }): VNode | string | null {
   );
 }
 
+function Overload({ report }: { report: LoadReport }): string | null {
+  const step = report.steps.find(({ kind, requests }) => kind === "overload" && requests > 0);
+  if (step === undefined || step === limitOf(report).broken) return null;
+  return ` In the overload at ${perSecond(step.offeredRate)}, ${symptomsOf(step)}.`;
+}
+
 function symptomsOf(step: LoadStep): string {
   const [failures, verb] =
     step.shed === step.errors ? (["shed", "were shed"] as const) : (["errors", "failed"] as const);
@@ -72,7 +80,7 @@ function symptomsOf(step: LoadStep): string {
 }
 
 function Peak({ report: { peak, load } }: { report: LoadReport }): VNode {
-  const connections = counted(load.connections ?? 0, "connection");
+  const connections = counted(load.connections ?? 0, load.isOfJourneys ? "user" : "connection");
   if (peak === null || peak.withoutKeys === 0) {
     return <>{`A closed loop over ${connections} waits for each response, so it does not overload the service.`}</>;
   }
@@ -85,9 +93,17 @@ function Peak({ report: { peak, load } }: { report: LoadReport }): VNode {
   );
 }
 
-function FirstViolation({ report: { violations, disruptions } }: { report: LoadReport }): VNode | null {
+function FirstViolation({ report }: { report: LoadReport }): VNode | null {
+  const { violations, disruptions } = report;
   const [worst] = violations;
   if (worst === undefined) return null;
+  if (isOfSums(worst, report))
+    return (
+      <>
+        {" "}
+        <a href="#violations">The wrong sums</a> name the routes.
+      </>
+    );
   const { atMs, harm } = worst;
   const fault = disruptions.find((one) => one.atMs <= atMs && atMs <= one.untilMs);
   const during =

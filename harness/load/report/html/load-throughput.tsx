@@ -1,68 +1,81 @@
-/** Latency against throughput, which shows where a service breaks, and the peaks of a closed loop. */
+/** Latency against the offered rate, which shows where a service breaks, and the peaks of a closed loop. */
 import type { VNode } from "preact";
-import { Chart, type Frame, inside, type Point } from "../charts/chart.tsx";
-import { clockText, latencyAxis, linearAxis } from "../charts/chart-axis.ts";
+import { Chart, type Frame, type Point } from "../charts/chart.tsx";
+import { latencyAxis, linearAxis } from "../charts/chart-axis.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
+import { nounOf } from "../load-steps.ts";
 import { rateText } from "../load-words.ts";
+import { Legend, SWATCHES } from "./load-legend.tsx";
 import { limitOf, rateSteps } from "./load-limit.ts";
 import { HarmMark } from "./load-marks.tsx";
-import { hasViolation, pointsIn, wholePoints } from "./load-slices.ts";
+import { hasViolation } from "./load-slices.ts";
 import { latencyMs, latencyText, perSecond } from "./load-texts.ts";
 
-/** With fewer steps there is no curve. Then each point of the timeline is a dot. */
-const STEPS_MIN = 3;
+/** With fewer rates there is no curve. */
+const RATES_MIN = 3;
+
+function measuredSteps(report: LoadReport): readonly LoadStep[] {
+  return rateSteps(report).filter(({ latencyMicros }) => latencyMicros !== null);
+}
+
+/** Rates that differ by chance, as the steps of a constant stage do, are one. */
+export function hasCurve(report: LoadReport): boolean {
+  const rates = measuredSteps(report).map(({ offeredRate }) => offeredRate);
+  return rates.length >= RATES_MIN && (rates.at(-1) ?? 0) > 1.2 * (rates[0] ?? 0);
+}
 
 export function ThroughputChart({ report, height }: { report: LoadReport; height: number }): VNode {
-  const steps = rateSteps(report).filter(({ latencyMicros }) => latencyMicros !== null);
-  const hasCurve = steps.length >= STEPS_MIN;
-  const withKeys = report.steps.find(({ kind }) => kind === "with-keys");
-  const all = withKeys === undefined ? wholePoints(report) : pointsIn(withKeys, report);
-  const points = all.filter(({ latencyMicros }) => latencyMicros !== null);
-  if (!hasCurve && points.length === 0) return <p>The load was too short for this chart.</p>;
-  const drawn: readonly LoadFigures[] = hasCurve ? steps : points;
-  const values = drawn.map((one) => [one.achievedRate, p99Of(one)] as const);
-  const harmed = drawn.filter((one) => hasViolation(one, report));
+  const steps = measuredSteps(report);
+  const harmed = steps.filter((one) => hasViolation(one, report));
   const dots = (frame: Frame): VNode => (
     <>
-      {hasCurve
-        ? steps.map((step) => !harmed.includes(step) && <StepDot key={step.atMs} step={step} frame={frame} />)
-        : values.map(([rate, ms], index) => (
-            <circle key={index} class="speck" cx={frame.x(rate)} cy={frame.y(ms)} r={3} />
-          ))}
+      {steps.map((step) => !harmed.includes(step) && <StepDot key={step.atMs} step={step} frame={frame} />)}
       {harmed.map((one) => (
-        <HarmMark key={one.atMs} x={frame.x(one.achievedRate)} y={frame.y(p99Of(one))} />
+        <HarmMark key={one.atMs} x={frame.x(one.offeredRate)} y={frame.y(p99Of(one))} />
       ))}
-      {hasCurve && <LimitLabels report={report} frame={frame} />}
+      <LimitDots report={report} frame={frame} />
     </>
   );
+  const { held, broken } = limitOf(report);
+  const unit = `${nounOf(report.load)}s/s`;
   return (
     <>
+      <h2>
+        Latency (p99) at each rate <span>{`offered ${unit}`}</span>
+      </h2>
       <Chart
-        label="Latency at p99 against achieved operations per second"
+        label={`Latency at p99 against offered ${unit}`}
         width={400}
         height={height}
         labelsWidth={0}
-        x={linearAxis(values.map(([rate]) => rate))}
-        y={latencyAxis(values.map(([, ms]) => ms))}
-        lines={hasCurve ? [{ label: "p99", look: "light", points: curveOf(steps, report) }] : []}
+        x={linearAxis(steps.map(({ offeredRate }) => offeredRate))}
+        y={latencyAxis(steps.map(p99Of))}
+        lines={[{ label: "p99", look: "light", points: curveOf(steps, report) }]}
         inFront={dots}
       />
-      <p>
-        {hasCurve
-          ? "Achieved operations/s. Each dot is one offered rate: filled if the service held it, hollow if not."
-          : `Achieved operations/s. Each dot is ${clockText(points[0]?.durationMs ?? 0)} of the run${report.peak === null ? "" : " with keys"}.`}
-        {harmed.length > 0 && " Red marks had violations."}
-      </p>
+      <Legend
+        entries={[
+          steps.some(({ isHeld }) => isHeld) && [SWATCHES.dot, "held"],
+          steps.some(({ isHeld }) => !isHeld) && [SWATCHES.ring, "not held"],
+          held !== null && !harmed.includes(held) && [SWATCHES.heldDot, `highest: ${perSecond(held.offeredRate)}`],
+          broken !== null &&
+            !harmed.includes(broken) && [SWATCHES.brokenDot, `broke at ${perSecond(broken.offeredRate)}`],
+          harmed.length > 0 && [SWATCHES.harmMark, "violations"],
+        ]}
+      />
     </>
   );
 }
 
-/** Connects the rates up to the one that was held, and the one that broke. Beyond that, the dots are in no order. */
+/** Connects the rates up to the one that was held, the one that broke, and the overload. Other trials lie between them. */
 function curveOf(steps: readonly LoadStep[], report: LoadReport): Point[] {
   const { held, broken } = limitOf(report);
   return steps
-    .filter((step) => step === broken || (step.isHeld && step.offeredRate <= (held?.offeredRate ?? 0)))
-    .map((step) => [step.achievedRate, p99Of(step)]);
+    .filter(
+      (step) =>
+        step === broken || step.kind === "overload" || (step.isHeld && step.offeredRate <= (held?.offeredRate ?? 0)),
+    )
+    .map((step) => [step.offeredRate, p99Of(step)]);
 }
 
 function p99Of(figures: LoadFigures): number {
@@ -72,31 +85,23 @@ function p99Of(figures: LoadFigures): number {
 function StepDot({ step, frame: { x, y } }: { step: LoadStep; frame: Frame }): VNode {
   const rates = `${rateText(step.offeredRate)} offered, ${rateText(step.achievedRate)} achieved`;
   return (
-    <circle class={step.isHeld ? "dot" : "open"} cx={x(step.achievedRate)} cy={y(p99Of(step))} r={4}>
+    <circle class={step.isHeld ? "dot" : "open"} cx={x(step.offeredRate)} cy={y(p99Of(step))} r={4}>
       <title>{`${rates}, p99 ${latencyText(step, "p99")}`}</title>
     </circle>
   );
 }
 
-function LimitLabels({ report, frame: { x, y, left, right } }: { report: LoadReport; frame: Frame }): VNode {
+/** Their rates are in the legend, because labels would cover the trials around them. */
+function LimitDots({ report, frame: { x, y } }: { report: LoadReport; frame: Frame }): VNode {
   const { held, broken } = limitOf(report);
-  const heldY = held === null ? Infinity : y(p99Of(held));
-  const label = (step: LoadStep, text: string, tone: string, at: number): VNode => (
-    <text
-      x={inside(x(step.achievedRate) - 16 - text.length * 4, text, left + 12, right)}
-      y={at}
-      class={`b halo ${tone}`}
-      text-anchor="middle"
-    >
-      {text}
-    </text>
-  );
+  const dot = (step: LoadStep | null, look: string): VNode | null =>
+    step === null || hasViolation(step, report) ? null : (
+      <circle class={look} cx={x(step.offeredRate)} cy={y(p99Of(step))} r={6} />
+    );
   return (
     <>
-      {held && !hasViolation(held, report) && <circle class="held-dot" cx={x(held.achievedRate)} cy={heldY} r={6} />}
-      {held && label(held, `held ${perSecond(held.offeredRate)}`, "g", heldY - 10)}
-      {broken &&
-        label(broken, `broke at ${perSecond(broken.offeredRate)}`, "f", Math.min(y(p99Of(broken)) + 2, heldY - 24))}
+      {dot(broken, "broken-dot")}
+      {dot(held, "held-dot")}
     </>
   );
 }

@@ -6,6 +6,7 @@ import { latencyAxis, linearAxis, timeAxis } from "../charts/chart-axis.ts";
 import { endOf, Hover } from "../charts/chart-slices.tsx";
 import type { LoadFigures, LoadReport } from "../load-report.ts";
 import { rateText } from "../load-words.ts";
+import { Legend, SWATCHES } from "./load-legend.tsx";
 import { limitOf } from "./load-limit.ts";
 import { Bands, headroomOf, TopMarks } from "./load-marks.tsx";
 import { linePoints, segmentsOf } from "./load-slices.ts";
@@ -66,6 +67,32 @@ export function LatencyChart({ report }: { report: LoadReport }): VNode {
   );
   const y = latencyAxis(valuesIn(lines));
   return <Chart {...shared(report)} label={label} height={160} y={y} lines={lines} behind={behind} />;
+}
+
+/** The lines have their labels. This explains the areas and marks. */
+export function TimeLegend({ report }: { report: LoadReport }): VNode {
+  const { load, disruptions, timeline } = report;
+  const { held, broken } = limitOf(report);
+  const events = [
+    ...(disruptions.some(({ id }) => id !== "overload") ? ["fault"] : []),
+    ...(disruptions.some(({ id }) => id === "overload") ? ["overload"] : []),
+  ];
+  return (
+    <>
+      <Legend
+        entries={[
+          [SWATCHES.area, "achieved, and p50 to p99"],
+          load.mode !== "connections" && [SWATCHES.shortfall, "offered, not achieved"],
+          held !== null && broken !== null && [SWATCHES.level, "highest rate held"],
+          events.length > 0 && [SWATCHES.fault, events.join(" or ")],
+          timeline.some(({ violations }) => violations > 0) && [SWATCHES.harm, "violations"],
+        ]}
+      />
+      {load.mode === "search" && (
+        <p>Each block is one trial of the search. Between trials, the service works off its queue.</p>
+      )}
+    </>
+  );
 }
 
 /** Fills the space between p50 and p99. */

@@ -5,6 +5,7 @@ import { counted } from "../../../report/reporters/counted.ts";
 import { Command, Facts, Figures, Notes, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText, largest } from "../charts/chart-axis.ts";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
+import { isOfSums } from "../load-steps.ts";
 import { NOTHING } from "../load-words.ts";
 
 /** A retry storm can send many requests for one key. The history has all of them. */
@@ -28,7 +29,7 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
     <section id="violations">
       <h2>Violations</h2>
       {violations.map((violation, index) => (
-        <Violation key={index} violation={violation} number={index + 1} />
+        <Violation key={index} violation={violation} number={index + 1} hasTime={!isOfSums(violation, report)} />
       ))}
       <Command id="again" title="Run the same load again" command={command} />
       {others.length > 0 && <h3 class="after">Other findings</h3>}
@@ -37,9 +38,17 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
   );
 }
 
-function Violation({ violation, number }: { violation: LoadViolation; number: number }): VNode {
+interface ViolationProps {
+  readonly violation: LoadViolation;
+  readonly number: number;
+  /** Only sums have none, and no history either. */
+  readonly hasTime: boolean;
+}
+
+function Violation({ violation, number, hasTime }: ViolationProps): VNode {
   const { harm, rule, invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
   const example = count === 1 ? "It came" : "This example came";
+  const time = `${example} ${atMs < 0 ? "before the load" : `after ${clockText(atMs)}`}`;
   return (
     <article class="violation">
       <h3>
@@ -48,7 +57,7 @@ function Violation({ violation, number }: { violation: LoadViolation; number: nu
       <p class="soft">
         {`${counted(count, "violation")} of `}
         <code>{invariant}</code>
-        {`: ${sentence(statement)} ${example} ${atMs < 0 ? "before the load" : `after ${clockText(atMs)}`}.`}
+        {`: ${sentence(statement)} ${hasTime ? time : "The sums after the load show it"}.`}
       </p>
       <dl class="count plain">
         <Facts
@@ -60,7 +69,7 @@ function Violation({ violation, number }: { violation: LoadViolation; number: nu
             Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
             History:
               history === null ? (
-                rule === undefined && "already removed when the effect appeared"
+                rule === undefined && hasTime && "already removed when the effect appeared"
               ) : (
                 <code>{history}</code>
               ),

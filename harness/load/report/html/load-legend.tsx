@@ -1,0 +1,41 @@
+/** Says what the areas and marks of a chart mean. */
+import type { VNode } from "preact";
+import { HarmMark } from "./load-marks.tsx";
+
+const box = (look: string): VNode => <rect class={look} x={1} y={1} width={18} height={12} />;
+
+export const SWATCHES = {
+  dark: box("dot"),
+  light: box("part"),
+  area: box("area"),
+  shortfall: box("shortfall"),
+  fault: box("band fault"),
+  harm: box("band harmed"),
+  level: <path class="level" d="M1 7H19" />,
+  dot: <circle class="dot" cx={10} cy={7} r={4} />,
+  ring: <circle class="open" cx={10} cy={7} r={4} />,
+  heldDot: <circle class="held-dot" cx={10} cy={7} r={6} />,
+  brokenDot: <circle class="broken-dot" cx={10} cy={7} r={6} />,
+  harmMark: <HarmMark x={10} y={7} />,
+};
+
+/** False: the chart does not have it. */
+type Entry = readonly [swatch: VNode, label: string] | false;
+
+export function Legend({ entries }: { entries: readonly Entry[] }): VNode {
+  return (
+    <ul class="legend">
+      {entries.map(
+        (entry) =>
+          entry && (
+            <li key={entry[1]}>
+              <svg width={20} height={14} aria-hidden="true">
+                {entry[0]}
+              </svg>
+              {entry[1]}
+            </li>
+          ),
+      )}
+    </ul>
+  );
+}
