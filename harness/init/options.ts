@@ -62,7 +62,7 @@ export function addInitOptions(command: Command): Command {
     .addOption(
       new Option(
         "--record-command <command>",
-        "your test, which sends its requests to $IDEMPROOF_URL. It becomes a journey",
+        "your test, which sends its requests to $IDEMPROOF_URL, or your suite of in-process tests. It becomes a journey",
       ).implies({ record: true }),
     )
     .addOption(

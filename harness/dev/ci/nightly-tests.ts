@@ -13,6 +13,7 @@ export const NIGHTLY_FILES: readonly string[] = [
   "harness/dev/benchmarks/explore.long",
   "harness/dev/benchmarks/load.long",
   "harness/dev/shapes/sqlite-balance.integration",
+  "harness/journeys/record/suite/python-clients.long",
 ];
 
 /** Of each list, the seed draws one file that runs. These files start many whole commands. */
@@ -86,6 +87,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   ],
   "harness/journeys/races.integration": [
     ["races fail for a distant limit", "with locks, these races pass", "each step of a held race"],
+  ],
+  "harness/journeys/record/suite/suite.integration": [
+    "the suite runs again only when",
+    "still gives its requests",
+    "a suite on another database",
   ],
   "harness/journeys/true-pass.integration": [
     ["named as logs,", "named as logs beside", "named as records of keys", "named without a meaning"],

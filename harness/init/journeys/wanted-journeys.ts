@@ -41,7 +41,9 @@ export function journeysOf(given: Given, { recordCommand, recordVariable, record
   // The user has typed the command for this folder, and a journey runs in that of the service.
   const back = relative(serviceFolder(given), ".");
   const command = back === "" ? recordCommand : `cd ${shellWord(back)} && ${recordCommand}`;
-  const script = recordCommand.split(/[\s"']+/).findLast((word) => /\w\.[a-z]{1,4}$/.test(word));
+  const script = recordCommand
+    .split(/[\s"']+/)
+    .findLast((word) => /^(?!-|(.*\/)?manage\.py$).*\w\.[a-z]{1,4}$/.test(word));
   if (Object.keys(own).some((one) => valueIn(own, [one, "suite"]) === command)) return own;
   const name =
     Object.keys(own).find((one) => valueIn(own, [one, "command"]) === command) ??

@@ -21,7 +21,7 @@ import { questionLines, questionsOf } from "./questions.ts";
 import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
-import { routeRows } from "./route-rows.ts";
+import { routeRows, testedLines } from "./route-rows.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { proofLines } from "./terminal/proof-terminal.ts";
 import { watchedText } from "./watched-text.ts";
@@ -86,7 +86,7 @@ function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Sui
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
   const cases = routeRows(report).map(({ route, state, text, notes }) => {
     const own = { routes: report.routes?.filter((one) => one.route === route) };
-    const leftOut = [...keyNotes(own), ...leftOutOfRoutes(own)];
+    const leftOut = [...keyNotes(own), ...leftOutOfRoutes(own), ...testedLines(report)];
     const failures = textOf(
       violations.filter((one) => (one.route?.name ?? one.operation) === route),
       causes,

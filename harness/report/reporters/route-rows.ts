@@ -103,6 +103,11 @@ export function allNotes(report: Report): readonly string[] {
   return [...serverErrors, ...keyNotes(report), ...leftOutOfRoutes(report), ...report.notes, ...others];
 }
 
+/** At most one line, for a run with a suite. */
+export function testedLines(report: Report): readonly string[] {
+  return report.testedRoutes === undefined ? [] : [routeCounts(report)];
+}
+
 /** Such as `14 routes: 1 failed, 13 passed`. */
 export function routeCounts(report: Report): string {
   const rows = routeRows(report);

@@ -69,7 +69,7 @@ export function madeUpValue(name: string, value: string): string {
   if (namesSecret(name)) return TEST_SECRET;
   // The made-up secret suits no other kind of signature.
   if (/(^|(JWT|TOKEN)_(\w+_)?)ALG(ORITHM)?$/.test(name)) return "HS256";
-  if (/\S@\S+\.\w+/.test(value)) return "test@example.com";
+  if (/\S@\S+\.\w+/.test(value)) return "idemproof@example.com";
   // The first second of each year.
   if (/^([\d*/,?-]+ ){4,5}[\w*/,?-]+$/.test(value)) return `${"0 ".repeat(value.split(" ").length - 3)}1 1 *`;
   if (/^\+\d+$/.test(value)) return "+15555550100";

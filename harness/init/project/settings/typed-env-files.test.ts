@@ -63,7 +63,7 @@ test.each([
   ["ANYTHING=xKqPzLmA", "idemproof"],
   ["ANYTHING=correct horse", "idemproof"],
   ["LABEL=${SHOP}-$(whoami)", "idemproof"],
-  ["OWNER=me@mine.example", "test@example.com"],
+  ["OWNER=me@mine.example", "idemproof@example.com"],
   ["UPLOAD_DIR=/home/me/uploads", "${scratch}"],
   ['CORS_ORIGINS=["https://mine.example"]', "[]"],
   ["CLEANUP=*/5 * * * *", "0 0 1 1 *"],

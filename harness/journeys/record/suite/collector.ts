@@ -5,10 +5,10 @@ import { SerialQueue } from "../../../environment/serial-queue.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { bodyTextOf, exactRequest } from "../exact-request.ts";
 import { routeOf } from "../route-names.ts";
-import type { SuiteDatabase } from "./database/suite-database.ts";
+import type { RowSource, SuiteDatabase } from "./database/suite-database.ts";
 import { changedTables, completed, type RowTexts, readRowTexts } from "./database/test-rows.ts";
 import type { Harvest, SuiteRequest } from "./harvest.ts";
-import type { AfterMessage, BeforeMessage, HookMessage } from "./hooks/hook-message.ts";
+import type { AfterMessage, BeforeMessage, HookMessage, SentRequest } from "./hooks/hook-message.ts";
 
 /**
  * Each look at the rows slows the suite, so a path gets only so many: in all, for a GET that has not written yet, and
@@ -21,10 +21,16 @@ const READS = /^(GET|HEAD|OPTIONS)$/;
 /** Of the routes that the tests reach, only these statuses show that the application has none. */
 const NO_ROUTE = [404, 405];
 
+interface Look {
+  readonly atMs: number;
+  readonly database: string;
+  readonly texts: RowTexts;
+}
+
 interface Begun {
   readonly line: string;
   readonly writes: number;
-  readonly look?: { readonly atMs: number; readonly database: string; readonly texts: RowTexts } | undefined;
+  readonly look?: Look;
   readonly error?: string;
 }
 
@@ -75,17 +81,21 @@ export class Collector {
     if (!mayWrite || looks.all >= LOOKS.most || looks.useless >= LOOKS.useless) return begun;
     looks.all += 1;
     try {
-      await using source = await this.#database.sourceFor(process);
-      return { ...begun, look: { atMs: Date.now(), database: source.database, texts: await readRowTexts(source) } };
+      const look = await this.#database.read(process, async (source) => ({
+        atMs: Date.now(),
+        database: source.database,
+        texts: await readRowTexts(source),
+      }));
+      return { ...begun, look };
     } catch (error) {
       return { ...begun, error: messageOf(error) };
     }
   }
 
   async #end(message: AfterMessage, { line, writes, look, error }: Begun): Promise<void> {
-    const { method, path, headers, body, status, params } = message;
+    const { method, path, headers, body, status } = message.sent;
     const request = exactRequest(method, path, headers, Buffer.from(body, "base64"));
-    const route = routeOf(request, () => false, params);
+    const route = routeOf(request, () => false, message.params);
     const looks = this.#looks.get(line) ?? { useless: 0, hasWritten: false };
     const hasWritten = this.#database.writes > writes;
     const isWriter = hasWritten || !READS.test(method);
@@ -103,16 +113,17 @@ export class Collector {
       );
     if (look === undefined || !isWriter) return;
     try {
-      if (!(await this.#keep(message, route, look))) looks.useless += Number(hasWritten);
+      const isKept = await this.#database.read(message.process, (source) =>
+        this.#keep(message.sent, route, look, source),
+      );
+      if (!isKept) looks.useless += Number(hasWritten);
     } catch (cause) {
       this.#gaps.set(route, unread(messageOf(cause)));
     }
   }
 
   /** False: it is no better than those that are kept. */
-  async #keep(message: AfterMessage, route: string, look: NonNullable<Begun["look"]>): Promise<boolean> {
-    const { step: _, id: __, params: ___, process, ...sent } = message;
-    await using source = await this.#database.sourceFor(process);
+  async #keep(sent: SentRequest, route: string, look: Look, source: RowSource): Promise<boolean> {
     if (source.database !== look.database) throw new Error("the test uses several databases");
     const changed = changedTables(look.texts, await readRowTexts(source));
     if (changed.length === 0 && READS.test(sent.method)) return !this.#gaps.delete(route);

@@ -1,8 +1,8 @@
 /** What a run of a suite gives: requests, each with the rows that its test saw before it. */
 import type { TestRows } from "./database/test-rows.ts";
-import type { AfterMessage } from "./hooks/hook-message.ts";
+import type { SentRequest } from "./hooks/hook-message.ts";
 
-export interface SuiteRequest extends Omit<AfterMessage, "step" | "process" | "id" | "params"> {
+export interface SuiteRequest extends SentRequest {
   readonly route: string;
   /** When its test sent it, by `Date.now()`. */
   readonly atMs: number;

@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { request as httpRequest } from "node:http";
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../../core/fail.ts";
+import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
@@ -20,6 +21,7 @@ import { withTestRows } from "./database/test-rows.ts";
 import type { Harvest, SuiteRequest } from "./harvest.ts";
 import { signedAgain } from "./signed-again.ts";
 import { signingKeysOf } from "./signing-keys.ts";
+import { listedCalls } from "./suite-gaps.ts";
 
 /** The hosts that test clients make up. */
 const TEST_HOST = /^(test\w*|localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
@@ -54,8 +56,12 @@ export async function replay(
       await target.restore(start, { restarts: true });
       return `the rows of its test do not fit the schema of the service: ${messageOf(error)}`;
     }
+    const earlierCalls = calls.length;
     await sendTo(recorder, request);
     const exchange = sent.pop();
+    const refusedCalls = calls.slice(earlierCalls).filter(({ result }) => result === "undeclared");
+    for (const call of refusedCalls) listedCalls.add(call);
+    if (refusedCalls[0]) return `the mock refused ${siteOf(refusedCalls[0])}: add \`${routeLine(refusedCalls[0])}\``;
     if (exchange === undefined) return `it was not sent: ${recorder.limits.refusal ?? "it is no valid HTTP request"}`;
     return differenceOf(request, exchange) ?? { ...exchange, routeInSuite: request.route };
   };
@@ -116,6 +122,7 @@ function differenceOf({ status, changed }: SuiteRequest, { outcome, before, sett
   if (outcome?.kind !== "responded") return `the service gave no whole response, and its test got ${status}`;
   if (outcome.status !== status) return `the service responded with ${gistOf(outcome)}, and its test got ${status}`;
   const written = new Set(changedRows(before, settled).map(({ place }) => place));
+  if (changed.length + written.size === 0) return "it writes nothing, neither in its tests nor at the real service";
   const missing = changed.filter((table) => !written.has(table));
   if (missing.length === 0) return undefined;
   return `the service responded with ${gistOf(outcome)}, and did not write ${missing.join(", ")} as in its test`;
@@ -128,7 +135,7 @@ function gistOf({ status, headers, body: { text } }: Extract<Outcome, { kind: "r
 }
 
 function replacedIn({ replaced = [] }: SuiteRequest): string {
-  // Nearly every test overrides the session of its database, and that explains least.
+  // A replaced login explains most refusals.
   const named = [...new Set(replaced)].sort(
     (one, other) => Number(/auth|user/i.test(other)) - Number(/auth|user/i.test(one)),
   );

@@ -1,7 +1,7 @@
 /** Runs a suite with the hooks, in an environment that ends with it. So it may reset every store that it finds. */
 import { join } from "node:path";
 import { counted } from "../../../core/counted.ts";
-import { Failure } from "../../../core/fail.ts";
+import { Failure, messageOf } from "../../../core/fail.ts";
 import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
@@ -27,6 +27,9 @@ const WHOLE_MS = 2 * 3_600_000;
 const LOOK_EVERY_MS = 50;
 const OUTPUT_LINES = 15;
 const TEST_URL = /\b(?=\w*TEST)(?=\w*(DATABASE|DB|POSTGRES))[A-Z_]*(UR[LI]|DSN)[A-Z_]*\b/g;
+/** Most drivers read these for an address without a host, such as `postgresql:///shop_test`. */
+const OF_DRIVERS = { PGHOST: "${postgres.host}", PGPORT: "${postgres.port}", PGUSER: "${postgres.user}" };
+const ADVICE_TO_ALLOW = /\n.*sandbox: \{ allow: .*/g;
 const ON_POSTGRES = "Let its settings take the database from a variable, and set that in start.env to ${postgres}";
 
 export interface SuiteSetting {
@@ -36,6 +39,16 @@ export interface SuiteSetting {
   readonly database: SuiteDatabase;
   readonly signal: AbortSignal;
   readonly tell: (progress: string) => void;
+}
+
+interface SuiteEnd {
+  readonly output: string;
+  /** Such as `ended with exit code 1 and 4 failing tests`. */
+  readonly end: string;
+  readonly hasPassed: boolean;
+  readonly isHanging: boolean;
+  /** To the run's PostgreSQL. */
+  readonly hasWritten: boolean;
 }
 
 /** The hooks saw no request, so the command may be a test that needs the running service. */
@@ -57,24 +70,13 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
   const collector = new Collector(database);
   using hooks = await HookFolder.open(join(running.names["scratch"] ?? "", "suite"), collector.take);
   const run = (command: string) => runCommand(command, setting, timeoutMs, () => collector.activeAt);
-  const hooked = await (async () => {
-    using _ = tellingCount(
-      () => collector.count,
-      (count) => tell(`running the suite ${name}: ${count}`),
-    );
-    return await run(hooks.hooked(suite));
-  })();
+  const counting = tellingCount(
+    () => collector.count,
+    (count) => tell(`running the suite ${name}: ${count}`),
+  );
+  const hooked = await run(hooks.hooked(suite)).finally(() => counting[Symbol.dispose]());
   const { ways, gaps } = collector.harvest;
-  if (ways.every(([first]) => first?.changed.length === 0)) {
-    const lines = hooked.output.trimEnd().split("\n").slice(-OUTPUT_LINES).join("\n  ");
-    const message = `${subject} ${problemOf(collector.count, hooked.hasWritten, gaps)}. It ${hooked.end}${lines && `, and wrote:\n  ${lines}`}`;
-    const facts = { service: { at: "step" as const }, log: hooked.output };
-    const failure = await withBlocks(
-      new Failure("not-ready", redacted(message, secretsOf(target.file)), facts),
-      target,
-    );
-    throw collector.count === 0 ? new NoRequests("not-ready", (failure as Failure).message, facts) : failure;
-  }
+  if (ways.every(([first]) => first?.changed.length === 0)) throw await failureOf(subject, hooked, collector, target);
   const found = { ways, gaps, schema, requests: collector.count };
   if (hooked.hasPassed) return { ...found, notes: [] };
   if (hooked.isHanging) return { ...found, notes: [`the suite ${name} ${hooked.end}`] };
@@ -87,7 +89,12 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
   return { ...found, notes: [note] };
 }
 
-async function runCommand(command: string, setting: SuiteSetting, timeoutMs: number, hookAt: () => number) {
+async function runCommand(
+  command: string,
+  setting: SuiteSetting,
+  timeoutMs: number,
+  hookAt: () => number,
+): Promise<SuiteEnd> {
   const { target, running, database, signal } = setting;
   const [service] = running.urls;
   if (service === undefined || running.commands === undefined) throw new Error("a suite needs a started service");
@@ -105,7 +112,7 @@ async function runCommand(command: string, setting: SuiteSetting, timeoutMs: num
   const failures = failureCountIn(output);
   const end =
     exit === null
-      ? `was ended after ${timeoutMs / 1000} s without a request or a statement. If it is only slow, raise its timeoutMs`
+      ? `was ended after ${timeoutMs / 1000} s without a request or a statement (if it is only slow, raise its timeoutMs)`
       : `ended with ${exitInWords(exit)}${failures > 0 ? ` and ${counted(failures, "failing test")}` : ""}`;
   return { output, end, hasPassed: exit?.code === 0, isHanging: exit === null, hasWritten: database.writes > writes };
 }
@@ -116,7 +123,22 @@ function testVariablesOf(target: Target): Readonly<Record<string, string>> {
   const url = Object.values(env).find((value) => /\$\{postgres\}|:\/\/.*\$\{postgres\./.test(value)) ?? "${postgres}";
   const texts = [...testFilesIn(project), ...new ProjectFiles(project).sources].map(({ text }) => text);
   const names = texts.flatMap((text) => (text.includes("TEST") && text.match(TEST_URL)) || []);
-  return Object.fromEntries(names.flatMap((name) => (name in env ? [] : [[name, url]])));
+  return { ...OF_DRIVERS, ...Object.fromEntries(names.map((name) => [name, url])), ...env };
+}
+
+async function failureOf(
+  subject: string,
+  ran: SuiteEnd,
+  { count, harvest }: Collector,
+  target: Target,
+): Promise<Failure> {
+  const lines = ran.output.trimEnd().split("\n").slice(-OUTPUT_LINES).join("\n  ");
+  const text = `${subject} ${problemOf(count, ran.hasWritten, harvest.gaps)}. It ${ran.end}${lines && `, and wrote:\n  ${lines}`}`;
+  const facts = { service: { at: "step" as const }, log: ran.output };
+  const blocked = await withBlocks(new Failure("not-ready", redacted(text, secretsOf(target.file)), facts), target);
+  // A suite that may reach the user's database would reset it, and would still give no rows.
+  const message = messageOf(blocked).replace(ADVICE_TO_ALLOW, "");
+  return new (count === 0 ? NoRequests : Failure)("not-ready", message, facts);
 }
 
 function problemOf(requests: number, hasWritten: boolean, gaps: Harvest["gaps"]): string {

@@ -1,5 +1,6 @@
 /** What the trials of a suite leave out. Such a route has a line with its reason, and keeps no other route from a pass. */
 import { grouped } from "../../../core/grouped.ts";
+import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
@@ -9,6 +10,9 @@ import type { JourneyRequest } from "../journey-requests.ts";
 import type { RecordedTest } from "../record-test.ts";
 
 const NO_PAIRS = "a suite shows no race between two routes: a journey with `command` beside it does";
+
+/** The calls that a mock refused to a request of a suite. The line of its route names them. */
+export const listedCalls = new WeakSet<SeenCall>();
 
 export class SuiteGaps {
   /** The lines of the requests that the suite has sent. */

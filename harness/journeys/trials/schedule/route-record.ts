@@ -5,6 +5,7 @@ import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { tablesIn } from "../../play/checkpoint.ts";
 import { trialsApart } from "../../play/route-run.ts";
+import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { gapInWords } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
@@ -26,7 +27,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const notTested = reasons || (run.findings.hasMissedJob ? MISSED_JOB : undefined);
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
-    .filter(({ result }) => result === "undeclared")
+    .filter((call) => call.result === "undeclared" && !listedCalls.has(call))
     .map((call) => `the mock refused ${siteOf(call)}: add \`${routeLine(call)}\``);
   const tested = [...journey.routes.values()].map(({ request }) => request.route);
   const doubts = journey.target.noise.doubts.of(group.restored.route, tested);

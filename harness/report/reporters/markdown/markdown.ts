@@ -18,7 +18,7 @@ import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
-import { allNotes, foldedRoutes } from "../route-rows.ts";
+import { allNotes, foldedRoutes, testedLines } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
@@ -92,7 +92,8 @@ function routes(report: Report): string[] {
   const rest =
     folded === undefined ? [] : [`| ${MARKS.skip} ${cell(folded)} | not tested. The HTML and JSON reports list all |`];
   const rows = shown.map(({ mark, route, text }) => `| ${MARKS[mark]} ${cell(route)} | ${cell(text)} |`);
-  return rows.length === 0 ? [] : ["| Route | A repeat |", "| --- | --- |", ...rows, ...rest, ""];
+  const tested = testedLines(report).flatMap((line) => [line, ""]);
+  return rows.length === 0 ? [] : [...tested, "| Route | A repeat |", "| --- | --- |", ...rows, ...rest, ""];
 }
 
 function summary(report: Report): string[] {

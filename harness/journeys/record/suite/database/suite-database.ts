@@ -68,8 +68,17 @@ export class SuiteDatabase implements Disposable {
     this.#lastDatabases.clear();
   }
 
-  /** What the tests of this process see now. An open transaction comes first, because no other session has its rows. */
-  async sourceFor(process: string): Promise<RowSource> {
+  /** Reads what the tests of this process see now. It tries twice, because a test may have closed the first session. */
+  read<Value>(process: string, work: (source: RowSource) => Promise<Value>): Promise<Value> {
+    const tryOnce = async (): Promise<Value> => {
+      await using source = await this.#sourceFor(process);
+      return await work(source);
+    };
+    return tryOnce().catch(tryOnce);
+  }
+
+  /** An open transaction comes first, because no other session has its rows. */
+  async #sourceFor(process: string): Promise<RowSource> {
     this.#forgetEnded();
     const isOwn = (one: TappedSession) => one.process === process;
     const isNamed = this.#sessions.some(isOwn) || this.#lastDatabases.has(process);

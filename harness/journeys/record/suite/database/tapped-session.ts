@@ -35,6 +35,7 @@ export class TappedSession {
   /** How many ReadyForQuery messages the client waits for. */
   #due = 1;
   #isInBatch = false;
+  #hasSaidGoodbye = false;
   #own: OwnQuery | undefined;
 
   /** The login waits for `prepare`, which gets the name of the database. */
@@ -63,7 +64,7 @@ export class TappedSession {
   }
 
   get isOpen(): boolean {
-    return this.#client.readable && this.#server.writable;
+    return !this.#hasSaidGoodbye && this.#client.readable && this.#server.writable;
   }
 
   get isIdle(): boolean {
@@ -110,6 +111,7 @@ export class TappedSession {
   #ofClient({ type, bytes }: Message): void {
     if ("QSF".includes(type)) this.#due += 1;
     if ("QSFPBED".includes(type)) this.#isInBatch = "PBED".includes(type);
+    this.#hasSaidGoodbye = type === "X";
     this.activeAt = performance.now();
     this.#server.write(bytes);
   }

@@ -46,7 +46,10 @@ function watch(request: Incoming, response: Outgoing): void {
   if (open !== undefined && !open.headersSent && !open.destroyed) return;
   if (typeof request?.push !== "function" || typeof response?.end !== "function") return;
   open = response;
-  const sent = { process: PROCESS, id: ++count, method: request.method ?? "GET", path: request.url ?? "/" };
+  const [origin, line] = [
+    { process: PROCESS, id: ++count },
+    { method: request.method ?? "GET", path: request.url ?? "/" },
+  ];
   const headers = Object.entries(request.headers).map(([name, value]) => [name, String(value)] as const);
   const [chunks, { push }, { end }] = [[] as Buffer[], request, response];
   request.push = (chunk, encoding) => {
@@ -57,11 +60,13 @@ function watch(request: Incoming, response: Outgoing): void {
   response.end = (...args: unknown[]) => {
     const params = Object.values(fastifyParams.get(request) ?? request.params ?? {}).map(String);
     const body = Buffer.concat(chunks.splice(0)).toString("base64");
-    if (!hasEnded) tell({ ...sent, step: "after", status: response.statusCode, headers, body, params });
+    const sent = { ...line, headers, body, status: response.statusCode };
+    if (!hasEnded) tell({ ...origin, step: "after", sent, params });
+    if (open === response) open = undefined;
     hasEnded = true;
     return Reflect.apply(end, response, args);
   };
-  tell({ ...sent, step: "before" });
+  tell({ ...origin, ...line, step: "before" });
 }
 
 function tell(message: Message): void {

@@ -44,11 +44,12 @@ class Request:
     """No error of the hook may reach the test."""
 
     def __init__(self, method, path, query, headers, body=b""):
-        self.sent = dict(process=PROCESS, id=next(ids), method=method, path=path + ("?" + query if query else ""))
+        self.origin = dict(process=PROCESS, id=next(ids))
+        self.line = dict(method=method, path=path + ("?" + query if query else ""))
         self.headers, self.body, self.params, self.rows = headers, body, [], {}
         self.replaced = ["mocks %s.%s" % (name_of(one.target), one.attribute) for one in mocks if hasattr(one, "target")]
         with contextlib.suppress(Exception):
-            tell(dict(self.sent, step="before"))
+            tell(dict(self.origin, step="before", **self.line))
 
     def add_cookie(self, name, value):
         others = [one.strip() for one in self.headers.get("cookie", "").split(";")]
@@ -60,8 +61,8 @@ class Request:
                 complete(self)
         with contextlib.suppress(Exception):
             body, params = base64.b64encode(self.body).decode(), [str(one) for one in self.params]
-            tell(dict(self.sent, step="after", status=status, headers=list(self.headers.items()), body=body,
-                      params=params, replaced=self.replaced, addedRows=self.rows))
+            sent = dict(self.line, headers=list(self.headers.items()), body=body, status=status, replaced=self.replaced, addedRows=self.rows)
+            tell(dict(self.origin, step="after", sent=sent, params=params))
 
 
 def wsgi_request(environ, body):
@@ -94,6 +95,19 @@ def patch_mock(module):
     module._patch.__enter__, module._patch.__exit__ = entered, left
 
 
+def patch_asyncpg(module):
+    original = module.connect
+
+    @functools.wraps(original)
+    async def connect(*args, **options):
+        # It does not read PGAPPNAME.
+        options["server_settings"] = dict({"application_name": PROCESS}, **(options.get("server_settings") or {}))
+        return await original(*args, **options)
+
+    module.connect = connect
+
+
+PATCHES["asyncpg.connection"] = patch_asyncpg
 PATCHES["unittest.mock"] = PATCHES["mock.mock"] = patch_mock
 `;
 
