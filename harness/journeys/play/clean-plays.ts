@@ -13,9 +13,9 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import { type HeardPoint, sequenceTrial } from "../trials/plans/route-plans.ts";
 import type { Checkpoint } from "./checkpoint.ts";
+import { AGES_MS } from "./ending/play-end.ts";
 import { isSlight } from "./noise.ts";
 import { type FixedRequest, Play, type PlaySetting } from "./play.ts";
-import { AGES_MS } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "./restorable-target.ts";
 

@@ -3,11 +3,11 @@
  * sequence, so only a trial that looks wrong costs a wait.
  */
 
-import { until } from "../../environment/until.ts";
-import type { TrialKind } from "../../model/run/related.ts";
-import type { TrialReview } from "../../model/run/route-facts.ts";
-import type { Play } from "./play.ts";
-import { POLL_MS_MAX } from "./restorable-target.ts";
+import { until } from "../../../environment/until.ts";
+import type { TrialKind } from "../../../model/run/related.ts";
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { Play } from "../play.ts";
+import { POLL_MS_MAX } from "../restorable-target.ts";
 
 /** A usual lease runs out first. A claim may last for ten minutes, and a job may wait for hours. */
 export const AGES_MS = { lease: 65_000, claim: 600_000, job: 4 * 3_600_000 };

@@ -2,9 +2,9 @@
  * Sends a request that promises "once" again after its trial. The trial may have damaged the record of its key, and only
  * such a repeat shows whether that does harm.
  */
-import { siteOfDifference } from "../../model/run/state-changes.ts";
-import type { CleanPlays } from "./clean-plays.ts";
-import { type Play, TOO_MANY_REQUESTS } from "./play.ts";
+import { siteOfDifference } from "../../../model/run/state-changes.ts";
+import type { CleanPlays } from "../clean-plays.ts";
+import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
 
 /** True: it has changed more than a plain repeat does, so the trial needs another look. */
 export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean> {
