@@ -13,7 +13,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import { type HeardPoint, sequenceTrial } from "../trials/plans/route-plans.ts";
 import type { Checkpoint } from "./checkpoint.ts";
-import { AGES_MS } from "./ending/play-end.ts";
+import { AGES_MS } from "./ending/ending.ts";
 import { isSlight } from "./noise.ts";
 import { type FixedRequest, Play, type PlaySetting } from "./play.ts";
 import { takeSteps } from "./play-steps.ts";

@@ -8,7 +8,7 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { baseNameOf, isInRedis } from "../../model/run/writes.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import type { CleanPlay, CleanPlays } from "./clean-plays.ts";
-import { AGES_MS } from "./ending/play-end.ts";
+import { AGES_MS } from "./ending/ending.ts";
 import { hasKill } from "./findings.ts";
 import type { Play } from "./play.ts";
 import { ANY_TABLE } from "./polls.ts";

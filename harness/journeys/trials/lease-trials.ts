@@ -1,6 +1,6 @@
 /** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
 
-import { AGES_MS } from "../play/ending/play-end.ts";
+import { AGES_MS } from "../play/ending/ending.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";

@@ -1,7 +1,7 @@
 /** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { ControlLost } from "../../play/control.ts";
 import { expiredTokenIn } from "../../play/expired-token.ts";
-import { ControlLost } from "../../play/route-run.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { jobOf } from "../own-trials.ts";
 import { isDue, type ListedPhase } from "../phases.ts";

@@ -4,7 +4,7 @@ import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { tablesIn } from "../../play/checkpoint.ts";
-import { trialsApart } from "../../play/route-run.ts";
+import { trialsApart } from "../../play/recorded-group.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { gapInWords } from "../phases.ts";

@@ -1,0 +1,62 @@
+/** Makes the times that a play has stored older, so that leases run out and delayed jobs become due without a wait. */
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { Play } from "../play.ts";
+import { POLL_MS_MAX } from "../restorable-target.ts";
+import { AGES_MS, type Ending, isWrong, patienceMsOf } from "./ending.ts";
+import { needsRetry, type Retries } from "./retrying.ts";
+import { settledReview } from "./settling.ts";
+
+export async function ageStoredTimes(ending: Ending, retries: Retries, last: TrialReview): Promise<TrialReview> {
+  const { play } = ending;
+  if (!mayAgeHelp(play, last) || !(await isAgeNoticed(ending, retries))) return last;
+  const endOf = ({ sites }: TrialReview): string => `${sites} ${play.end.responses.at(-1)?.status}`;
+  const unfinished = isWrong(last) || play.open.length > 0 ? endOf(last) : undefined;
+  let review = last;
+  for (const ms of agesMsOf(play)) {
+    const isKnownEnd = review.level === "right" || (!play.end.isSecondPlay && ending.isKnown(review));
+    if (isKnownEnd) break;
+    if (ms <= (play.end.agedMs ?? 0)) continue;
+    review = await ageTo(ms, ending, retries);
+    if (!isWrong(review)) break;
+  }
+  play.isChangedByAge = unfinished !== undefined && unfinished !== endOf(review);
+  return review;
+}
+
+/** Without a fault, age could only hide a duplicate that expires. */
+function mayAgeHelp({ trial: { plan } }: Play, review: TrialReview): boolean {
+  if (review.isFinal) return false;
+  const lacksWork = isWrong(review) && !review.hasSurplus;
+  return plan.kind === "fault" || (lacksWork && plan.kind !== "variation");
+}
+
+/** Only a poll, a retry, or a queue can notice an age. */
+async function isAgeNoticed({ play, scheduled }: Ending, retries: Retries): Promise<boolean> {
+  const { polls, jobs } = play.setting.target;
+  const hasPoll = polls.size > 0 || unheardPollMsOf(play) > 0;
+  const hasRetry = play.open.length > 0 || scheduled !== undefined || retries.isRepeatBlocked;
+  return hasPoll || hasRetry || jobs.areOpen();
+}
+
+/** First a usual lease. Then as long as a client retries, or as long as a job may be delayed. */
+function agesMsOf(play: Play): readonly number[] {
+  const patienceMs = patienceMsOf(play);
+  return [Math.min(AGES_MS.lease, patienceMs), play.open.length > 0 ? patienceMs : AGES_MS.job];
+}
+
+async function ageTo(ms: number, ending: Ending, retries: Retries): Promise<TrialReview> {
+  const { play } = ending;
+  play.hasAgedSuccess ||= ms > AGES_MS.lease && play.open.length === 0;
+  await play.ageTo(ms);
+  // A claim that has kept the repeat waiting is free now.
+  if (retries.isRepeatBlocked) retries.allowRepeatAgain();
+  let review = await settledReview(ending, unheardPollMsOf(play));
+  if (retries.isRepeatBlocked && !isWrong(review)) review = await retries.finalRepeat(review);
+  return needsRetry(review) ? retries.again(review) : review;
+}
+
+/** No proxy hears the polls of SQLite, so they get real time. */
+function unheardPollMsOf({ end, trial, setting }: Play): number {
+  const isPatient = end.isSecondPlay && trial.plan.kind === "fault";
+  return isPatient && setting.tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;
+}

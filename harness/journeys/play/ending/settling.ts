@@ -1,0 +1,26 @@
+/** Lets the service finish its work, and then reviews the play. Each step that ends a play uses this. */
+import { until } from "../../../environment/until.ts";
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import { POLL_MS_MAX } from "../restorable-target.ts";
+import { comesBackMsOf, type Ending } from "./ending.ts";
+
+/** A second play waits for slower polls too. */
+export const PATIENT_POLL_MS_MAX = 15_000;
+const LOOK_EVERY_MS = 15;
+
+/** Ends when the trial is right, or when each poll has looked at its writes and `leastMs` have passed. */
+export async function settledReview({ play, review }: Ending, leastMs = 0): Promise<TrialReview> {
+  const { target, quietMs } = play.setting;
+  const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;
+  const from = performance.now();
+  await target.jobs.untilDone(play.end.isInJob || play.trial.plan.kind === "fault");
+  await target.settle(quietMs);
+  const isOver = async (): Promise<boolean> => {
+    if (!target.isSettled(quietMs)) return false;
+    const isSettled = performance.now() - from >= leastMs && target.isSettled(quietMs, pollMs);
+    await play.look();
+    return isSettled || review().level === "right";
+  };
+  if (!(await until(isOver, leastMs + 3 * (quietMs + pollMs), LOOK_EVERY_MS))) await play.look();
+  return review();
+}

@@ -1,0 +1,69 @@
+/** The trials of a route so far, in the form that the history stores and the judge reads. */
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { rulesOf } from "../../runner/tables/table-rules.ts";
+import type { CleanPlays } from "./clean-plays.ts";
+
+type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
+/** The clean plays know the others. */
+export type Facts = { -readonly [Key in keyof FixedFacts]: FixedFacts[Key] };
+
+export interface RouteSoFar {
+  readonly name: string;
+  readonly plays: CleanPlays;
+  readonly facts: Facts;
+  /** Without the clean ones. */
+  readonly trials: readonly RouteTrial[];
+  readonly omitted: ReadonlySet<string>;
+  readonly missedTrials: ReadonlySet<string>;
+}
+
+export function groupOf({ name, plays, facts, trials, omitted, missedTrials }: RouteSoFar): RouteGroup {
+  const { requests, target, tools } = plays;
+  const { file } = tools.stage.target;
+  const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
+  const members = [...requests.values()].map(
+    ({ name: member, route, otherField }) => [member, { route, otherField }] as const,
+  );
+  return {
+    name,
+    kind: "journey",
+    members: [...requests.keys()],
+    restored: {
+      ...facts,
+      onceBy: Object.fromEntries(onceBy),
+      requests: { ...facts.requests, ...Object.fromEntries(members) },
+      missedTrials: [...missedTrials].map((one) => redacted(one, tools.stage.secrets)),
+      varying: plays.varying,
+      varyingWith: plays.varyingWith,
+      ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(plays) } }),
+    },
+    measures: {},
+    trials: [...plays.trials, ...trials],
+    rules: rulesOf(file),
+    tables: [],
+    dependencies: Object.keys(file.dependencies ?? {}),
+    queries: [],
+    ignoredFields: null,
+    omitted: [...omitted].map((one) => redacted(one, tools.stage.secrets)),
+    obstacles: [],
+    isQuiet: true,
+    hasBackgroundWork: target.polls.size > 0,
+    ...(file.work?.comesBackMs !== undefined && { hasWaited: true }),
+  };
+}
+
+/** Another recording has other ids, so its trials and their clean plays get a story of their own. */
+export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
+  return trials.map((trial) => ({
+    ...trial,
+    story: `${trial.story ?? ""} in the recording of ${trials[0]?.reference}`,
+  }));
+}
+
+function polledPlacesOf(plays: CleanPlays): readonly string[] {
+  const places = new Set(plays.trials.flatMap(({ end }) => end.changes.map(({ place }) => place)));
+  return [...places].filter((place) => plays.target.polls.reads(baseNameOf(place)));
+}
