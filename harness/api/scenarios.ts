@@ -17,7 +17,15 @@ export async function loadScenarios(
   except?: readonly string[],
 ): Promise<readonly Scenario[]> {
   const files = (await readdir(FOLDER)).filter((name) => name.endsWith(".js") && !name.endsWith(".test.js")).sort();
-  const scenarios = await Promise.all(files.map(load));
+  return chosenAmong(await Promise.all(files.map(load)), only, except);
+}
+
+/** Throws if an id is unknown, or if no scenario is left. */
+export function chosenAmong(
+  scenarios: readonly Scenario[],
+  only?: readonly string[],
+  except?: readonly string[],
+): readonly Scenario[] {
   const ids = scenarios.map(({ id }) => id);
   checkIds("--only", only, ids);
   checkIds("--except", except, ids);

@@ -1,4 +1,4 @@
-/** Records each journey of the target file, and makes a group of each of its requests that writes. */
+/** Tests each journey of the target file: records it, runs the trials of its routes, and writes them to the history. */
 
 import { addAbortListener } from "node:events";
 import type { RouteGroup } from "../model/run/route-group.ts";
@@ -77,7 +77,8 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
       await further.end(isDone);
       save(own);
     }
-    if (!only && !chosen?.routes && journey.routes.size === 0 && !choice.spares.has(name)) throw noWriter(name, target);
+    const wantsAllRoutes = !only && !chosen?.routes && !choice.spares.has(name);
+    if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys)
     if (!only || groups.length === 0) await runOne(one, (request) => choice.wants(one[0], request));

@@ -1,3 +1,5 @@
+/** An interrupted command never passes, even if the signal came after its last request. */
+
 import type { Report } from "./report.ts";
 import { resultOf } from "./reporters/failures/known-text.ts";
 

@@ -50,7 +50,7 @@ export interface TrialWatch {
   /** The first failure ends the run. */
   readonly bails: boolean;
   tell(progress: string): void;
-  /** What this record would be accused of. `other`: no second effect that is new, or the record was not judged. */
+  /** The harm that the judge finds in this record. `other`: no second effect that is new, or the record was not judged. */
   harmIn(group: RelatedGroup): "none" | "twice" | "other";
   /** The second effect in this record is certain. On a checkpoint, so is any other failure. */
   fail(group: RelatedGroup): void;

@@ -3,6 +3,7 @@
 import { isMap } from "../core/json.ts";
 import { ACKNOWLEDGED } from "../model/target/delivery.ts";
 import type { Delivery, TargetFile, TargetOperation } from "../model/target/target.ts";
+import { INVALID_STATUSES } from "../model/target/target-operation.ts";
 import { type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { usesCompose } from "./rules/compose-rules.ts";
@@ -51,7 +52,7 @@ function operationOf({ webhook, queue = "", headers, body, setup, sign, slow, fa
     equal: [],
     different: [],
     invalid: { raw: UNREADABLE },
-    invalidStatus: [400, 422],
+    invalidStatus: [...INVALID_STATUSES],
     downstream: false,
     ...(setup && { setup }),
     ...(sign && { sign }),

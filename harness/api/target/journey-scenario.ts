@@ -4,7 +4,7 @@ import { PHASES } from "../../journeys/trials/phases.ts";
 import { isKeySituation, KEY_SITUATIONS } from "../../model/run/key-checks.ts";
 import { isChosen, type RouteChoice } from "../../model/run/route-choice.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import { loadScenarios } from "../scenarios.ts";
+import { chosenAmong, loadScenarios } from "../scenarios.ts";
 import { withRouteChoice } from "./route-selection.ts";
 
 interface Ids {
@@ -14,8 +14,8 @@ interface Ids {
 
 /** The chosen scenarios. That of journeys is among them if an id selects any of its trials. */
 export async function chosenScenarios({ only, except }: Ids, routes: RouteChoice): Promise<readonly Scenario[]> {
-  const chosen = await loadScenarios(only, except);
   const all = await loadScenarios();
+  const chosen = chosenAmong(all, only, except);
   const headings = all
     .filter(({ id }) => isKeySituation(id))
     .map(({ id, title, requirement }) => ({ id, title, requirement }));
@@ -25,6 +25,6 @@ export async function chosenScenarios({ only, except }: Ids, routes: RouteChoice
   ];
   const hasJourney = selectable.some((ids) => isChosen(ids, { only, except }));
   return all
-    .filter(({ id }) => chosen.some((one) => one.id === id) || (id === "journey" && hasJourney))
+    .filter((one) => chosen.includes(one) || (one.id === "journey" && hasJourney))
     .map((one) => withRouteChoice(one, { ...routes, scenarios: { only, except, headings } }));
 }

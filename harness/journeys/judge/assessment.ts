@@ -1,7 +1,5 @@
-/**
- * The one rule for a trial on a checkpoint: its state and its responses are those of one clean sequence. Four steps
- * apply it: differences.ts, violation.ts, roles/roles.ts, and policy.ts.
- */
+/** Compares one trial with each clean sequence that may explain it, and keeps the mildest result. */
+
 import { byRanks } from "../../core/by-ranks.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";

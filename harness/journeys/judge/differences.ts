@@ -31,3 +31,7 @@ export function isSurplus(difference: StateDifference): boolean {
   const was = Number(change.was?.[column] ?? 0);
   return isNumeric(found) && isNumeric(due) && Math.abs(Number(found) - was) > Math.abs(Number(due) - was);
 }
+
+export function isExtraRow({ side, change }: StateDifference): boolean {
+  return side === "extra" && change.kind === "insert";
+}

@@ -2,8 +2,10 @@
  * Step 4 of the judge: how much a difference matters. The first rule that applies decides. `npm run docs` prints these
  * tables in the manual. A rule that gives a note reads no name, except through the role of a log.
  */
+
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
+import { hasSuccess } from "./right-ends.ts";
 import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 import { likenessOf } from "./roles/likeness.ts";
@@ -185,11 +187,7 @@ export const POLICY: readonly Rule<Case>[] = [
     id: "older-snapshot",
     level: "note",
     when: 'It looks like a record, has no quantity, no request promises "once", and the snapshot has no `logs` line',
-    applies: (found) =>
-      found.likeness !== undefined &&
-      isOlder(found) &&
-      !found.isOnce &&
-      !mayHaveQuantity(found.group, found.difference),
+    applies: (found) => isOlder(found) && isLikeHarmlessRecord(found),
   },
   {
     id: "quantity",
@@ -236,7 +234,8 @@ function isRecord(comparison: Comparison): (difference: StateDifference) => bool
   return (difference) => {
     const found = caseOf(difference, comparison);
     const isGuessed = found.likeness !== undefined && !hasClearQuantity(found.group, difference);
-    return found.role !== undefined || isGuessed || isMarkOfRetry(found) || isFailedTry(found);
+    const recordsTry = isMarkOfRetry(found) || isFailedTry(found);
+    return found.role !== undefined || isGuessed || recordsTry;
   };
 }
 
@@ -246,9 +245,13 @@ function isOfKeyRecord({ role, difference: { side, change }, clean }: Case): boo
 }
 
 /** Without a success, the retries were the repeats. Earlier releases sent one only after a fault, and did not mark it. */
-function wasRepeated({ group, trial: { end, fault } }: Case): boolean {
-  const hasSuccess = end.responses.some(({ reading }) => reading === "success");
-  return end.repeat !== undefined || !hasSuccess || (group.restored.evidence === undefined && fault !== undefined);
+function wasRepeated({ group, trial }: Case): boolean {
+  const hasUnmarkedRepeat = group.restored.evidence === undefined && trial.fault !== undefined;
+  return trial.end.repeat !== undefined || !hasSuccess(trial) || hasUnmarkedRepeat;
+}
+
+function isLikeHarmlessRecord({ likeness, isOnce, group, difference }: Case): boolean {
+  return likeness !== undefined && !isOnce && !mayHaveQuantity(group, difference);
 }
 
 function isOlder({ group: { restored } }: Case): boolean {

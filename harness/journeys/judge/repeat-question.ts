@@ -1,10 +1,11 @@
 /** No experiment knows whether a second request is meant to move money again, so the owner is asked once. */
+
 import { sourceText } from "../../core/source-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
-import { isListedIn } from "./differences.ts";
+import { isExtraRow, isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 import { movesAmount, quantitiesIn } from "./roles/quantities.ts";
@@ -20,11 +21,10 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   const again = byHarm(group, writesOfRepeat(group)).filter(
     (one) => !isListedIn(rules.ignore, one) && !isRecord(group, one) && !doubtAboutCall(group, one),
   );
-  const isNewRow = ({ side, change }: StateDifference): boolean => side === "extra" && change.kind === "insert";
-  return (
-    again.find((one) => one.change.kind === "call" || (one.side === "other" && movesAmount(group, one))) ??
-    again.find((one) => movesAmount(group, one) || restored.isScheduled || (restored.hasFormToken && isNewRow(one)))
-  );
+  const isCallOrBalance = (one: StateDifference) =>
+    one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
+  const isSentTwiceInUse = (one: StateDifference) => restored.isScheduled || (restored.hasFormToken && isExtraRow(one));
+  return again.find(isCallOrBalance) ?? again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one));
 }
 
 export function routeQuestions(group: RouteGroup): readonly Question[] {

@@ -26,10 +26,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "refused-retry",
     level: "note",
     when: "After a fault, a request that promises nothing gets a 4xx for good, with all of its work or none",
-    applies: (found) =>
-      (found.kind === "refused-despite-effect" || (isUndone(found) && leftBy(found).length === 0)) &&
-      !isBroken(found) &&
-      !promisesOnce(found.group),
+    applies: (found) => hasAllWorkOrNone(found) && !isBroken(found) && !promisesOnce(found.group),
   },
   {
     id: "stored-failure",
@@ -47,11 +44,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "two-deletes",
     level: "note",
     when: "Two requests of one DELETE route both succeed, and the state is right",
-    applies: ({ kind, isRight, trial, group: { restored } }) =>
-      kind === "extra-effect" &&
-      isRight &&
-      restored.route.startsWith("DELETE ") &&
-      trial.sent.every((one) => one.includes(restored.route)),
+    applies: (found) => found.kind === "extra-effect" && found.isRight && hasOnlyOwnDeletes(found),
   },
   {
     id: "server-error",
@@ -68,6 +61,14 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   { id: "response", level: "failure", when: "Any other response", applies: () => true },
 ];
 
+function hasAllWorkOrNone(found: Case): boolean {
+  return found.kind === "refused-despite-effect" || (isUndone(found) && leftBy(found).length === 0);
+}
+
+function hasOnlyOwnDeletes({ trial, group: { restored } }: Case): boolean {
+  return restored.route.startsWith("DELETE ") && trial.sent.every((one) => one.includes(restored.route));
+}
+
 function isUndone({ kind }: Case): boolean {
   return kind === "valid-request-refused" || kind === "refused-after-partial-effect";
 }
@@ -81,7 +82,8 @@ function isStoredFailure(found: Case): boolean {
   const { group, trial } = found;
   const isFinal = !isBroken(found) && trial.end.responses.at(-1)?.status !== 409;
   const hasEffect = leftBy(found).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
-  return isFinal && group.restored.onceBy[group.name] !== "event" && trial.end.changes.some(saysFailed) && !hasEffect;
+  const storesOnlyFailure = trial.end.changes.some(saysFailed) && !hasEffect;
+  return isFinal && group.restored.onceBy[group.name] !== "event" && storesOnlyFailure;
 }
 
 function leftBy({ group, trial }: Case) {

@@ -29,10 +29,8 @@ export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTr
   const hasWaited = trial.end.agedMs !== undefined || trial.end.isSecondPlay;
   const isInTime = ({ agedMs, hasOutlastedKeys }: RouteTrial["end"]): boolean =>
     (hasWaited || !agedMs) && (!hasOutlastedKeys || trial.fault !== undefined);
-  return group.trials.filter(
-    ({ kind, story, sent, end }) =>
-      kind === "clean" && story === trial.story && isInTime(end) && wanted.has(JSON.stringify(sent)),
-  );
+  const cleanPlays = group.trials.filter(({ kind, story }) => kind === "clean" && story === trial.story);
+  return cleanPlays.filter(({ sent, end }) => isInTime(end) && wanted.has(JSON.stringify(sent)));
 }
 
 /** The clean trial accepts each request that got a success, and none that got only refusals. */
@@ -78,6 +76,15 @@ export const writesOfRepeat = onceFor((group: RouteGroup): readonly StateDiffere
 export function isOfEachTry(group: RouteGroup, place: string): boolean {
   const places = new Set(writesOfRepeat(group).map(({ change }) => change.place));
   return places.has(place) && writesOnce(group).some((one) => !places.has(one.place));
+}
+
+/** The request writes nowhere else. */
+export function isOnlyPlace(group: RouteGroup, place: string): boolean {
+  return writesOnce(group).every((one) => one.place === place);
+}
+
+export function hasSuccess({ end }: RouteTrial): boolean {
+  return end.responses.some(({ reading }) => reading === "success");
 }
 
 function membersOf({ end }: RouteTrial): Sequence {

@@ -1,4 +1,4 @@
-/** Plants a defect into a trial of a route that ended right. A tick needs one that would have failed. */
+/** Plants a defect into a trial of a route that ended right. A route passes only if such a defect would fail it. */
 import { grouped } from "../../core/grouped.ts";
 import { type Defect, FACTORS, type Place } from "../../judge/proof/place.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -47,10 +47,11 @@ export function writesBySite(group: RouteGroup): readonly StateDifference[] {
 export function victimsIn(group: RouteGroup): readonly RouteTrial[] {
   return [...assessmentsOf(group)].flatMap(([trial, found]) => {
     const readings = trial.end.responses.map(({ reading }) => reading);
-    const isOwnRace = !trial.fault && !trial.story && readings.length > 1 && new Set(trial.sent).size === 1;
+    const isDuplicate = readings.length > 1 && new Set(trial.sent).size === 1;
+    const isOwnRace = isDuplicate && !trial.fault && !trial.story;
     const isOpen = readings.includes("unknown") && !promisesOnce(group);
-    const isVictim = isOwnRace && readings.includes("success") && !isOpen && !isWrong(found);
-    return isVictim ? { ...trial, end: { ...trial.end, changes: found.clean.end.changes } } : [];
+    const hasEndedRight = readings.includes("success") && !isOpen && !isWrong(found);
+    return isOwnRace && hasEndedRight ? { ...trial, end: { ...trial.end, changes: found.clean.end.changes } } : [];
   });
 }
 

@@ -1,13 +1,13 @@
-/** Answers the questions of the runner. */
+/** Answers the questions that `play/` asks during a run. */
 
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
-import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";
 import { isListedIn, isSurplus } from "./differences.ts";
 import { questionedRepeat } from "./repeat-question.ts";
-import { cleanOf, isOfEachTry, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
+import { cleanOf, isOfEachTry, isOnlyPlace, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
 import { isCounted, roleOf } from "./roles/roles.ts";
 import { compared } from "./violation.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
@@ -43,15 +43,16 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
     wrong: wrongPlacesOf(found),
     hasSurplus: worst.some(isSurplus),
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
-    isFinal:
-      level === "failure" &&
-      !found.response &&
-      found.clean.sent.length > 0 &&
-      worst.every(({ change, side }) => change.kind === "call" && side === "extra"),
+    isFinal: level === "failure" && hasOnlyExtraCalls(found, worst),
     needsRepeat: level === "question" && ofLevel.every(({ rule }) => rule === "key-unproved"),
     sequences,
     nearest: found.clean.sent,
   };
+}
+
+function hasOnlyExtraCalls({ response, clean }: Assessment, worst: readonly StateDifference[]): boolean {
+  const isExtraCall = ({ change, side }: StateDifference): boolean => change.kind === "call" && side === "extra";
+  return !response && clean.sent.length > 0 && worst.every(isExtraCall);
 }
 
 /** A write that is only in question gets that question from the trial of the repeat. */
@@ -65,8 +66,8 @@ function hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean {
   const { holdsKey = [] } = group.restored.evidence ?? {};
   return (besideOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
     const isRecord = holdsKey.includes(change.place) || isOfEachTry(group, change.place);
-    const isOnlyWrite = writesOnce(group).every(({ place }) => place === change.place);
-    return level === "failure" || (level === "question" && (!isRecord || isOnlyWrite));
+    const mayBeEffect = !isRecord || isOnlyPlace(group, change.place);
+    return level === "failure" || (level === "question" && mayBeEffect);
   });
 }
 

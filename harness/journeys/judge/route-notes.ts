@@ -5,7 +5,7 @@ import type { WatchedTables } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
-import { isListedIn, isSurplus } from "./differences.ts";
+import { isExtraRow, isListedIn, isSurplus } from "./differences.ts";
 import { unfinishedWorkOf } from "./recovery-question.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
@@ -47,7 +47,7 @@ export function recordsOfRepeat(group: RouteGroup): readonly string[] {
   const { restored, rules } = group;
   if (restored.repeat?.effect !== "changes-nothing") return [];
   const added = writesOfRepeat(group)
-    .filter((one) => one.side === "extra" && one.change.kind === "insert" && !isListedIn(rules.ignore, one))
+    .filter((one) => isExtraRow(one) && !isListedIn(rules.ignore, one))
     .map(({ change }) => change.place);
   return [...new Set(added)].filter((place) => !restored.ofEachRequest?.includes(place));
 }

@@ -1,4 +1,4 @@
-/** Gives the ledger what each trial on a checkpoint shows. */
+/** Which trials of a route count, what each gives the ledger, and the lines that answer its questions. */
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
@@ -28,7 +28,8 @@ export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial
 export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial, Assessment])[] {
   return [...assessmentsOf(group)].flatMap(([trial, found]) => {
     const { isSecondPlay, slowPoll, storedIn } = trial.end;
-    if (!isWrong(found) || (isSecondPlay && !slowPoll && !storedIn)) return [[trial, found] as const];
+    const isConfirmed = isSecondPlay && !slowPoll && !storedIn;
+    if (!isWrong(found) || isConfirmed) return [[trial, found] as const];
     const asked = isSecondPlay ? undefined : askedInstead(group, trial, found);
     return asked ? [[trial, asked] as const] : [];
   });

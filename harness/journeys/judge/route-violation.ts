@@ -1,4 +1,4 @@
-/** Words the failure of a trial on a checkpoint. */
+/** Words the failure of a trial. */
 
 import type { Proof } from "../../model/run/invariant.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";

@@ -1,8 +1,10 @@
 /** The conditions of the policy that look at values and at the course of a trial. */
+
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
-import { cleanOf, writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { isExtraRow } from "./differences.ts";
+import { cleanOf, isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { countsTries, isInbox, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
@@ -29,23 +31,25 @@ export function isOfOtherOrder({ group, trial, difference }: Found): boolean {
 export function isMarkOfRetry({ group, trial, difference }: Found): boolean {
   if (difference.side !== "other" || difference.change.kind !== "insert") return false;
   const owner = countsTries(group, difference);
-  if (owner === undefined || (owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference))) return false;
+  const isUndisturbedJob = owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference);
+  if (owner === undefined || isUndisturbedJob) return false;
   const { change, found, due, laterBy } = difference;
-  const isOnlyWrite = writesOnce(group).every(({ place }) => place === change.place);
+  const isOnlyWrite = isOnlyPlace(group, change.place);
   // One seat that is added to its row again looks like a count of tries.
   if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
   const isCount = /^\d$/.test(found ?? "") && /^[01]?$/.test(due ?? "") && Number(found) > Number(due);
   const isError = due === null && found?.startsWith("[") === true;
-  const isDelay = owner === "job" && (laterBy !== undefined || (due === null && found === "<today>"));
-  return isCount || (isDisturbed(trial) && (isError || isDelay));
+  const isLaterTime = laterBy !== undefined || (due === null && found === "<today>");
+  const notesFailure = isError || (owner === "job" && isLaterTime);
+  return isCount || (isDisturbed(trial) && notesFailure);
 }
 
 export function isLeftLock({ group, trial, clean, difference }: Found): boolean {
-  const { change, side } = difference;
+  const { change } = difference;
   const hasTime = change.times !== undefined || Object.values(change.cells).includes("<today>");
   const expires = change.expires || (hasTime && group.restored.evidence?.transient.includes(change.place) === true);
-  const isLeft = side === "extra" && change.kind === "insert" && usualRows(group, clean, change.place).length === 0;
-  return isDisturbed(trial) && expires && isLeft && !hasClearQuantity(group, difference);
+  const isLeft = isDisturbed(trial) && isExtraRow(difference) && usualRows(group, clean, change.place).length === 0;
+  return isLeft && expires && !hasClearQuantity(group, difference);
 }
 
 /** The row says itself that it had no effect, as a payment with the status `failed` does. */
@@ -53,10 +57,11 @@ export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
   return Object.values(cells).some((value) => FAILED.test(value ?? ""));
 }
 
-export function isFailedTry({ group, trial, clean, difference: { change, side } }: Found): boolean {
+export function isFailedTry({ group, trial, clean, difference }: Found): boolean {
+  const { change } = difference;
   const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
-  const isNew = side === "extra" && change.kind === "insert";
-  return isTry && isNew && saysFailed(change) && !usualRows(group, clean, change.place).some(saysFailed);
+  const isOnlyFailedRow = saysFailed(change) && !usualRows(group, clean, change.place).some(saysFailed);
+  return isTry && isExtraRow(difference) && isOnlyFailedRow;
 }
 
 /** Beside the records, nothing is missing, each balance is right, and the further rows of a table add up to zero. */
@@ -91,8 +96,8 @@ export function isWrongQuantity({ group, trial, difference }: Found): boolean {
   // After a fault, a log may describe the work twice. The amounts inside its document book nothing.
   const isDescribed =
     trial.fault && !promisesOnce(group) && quantitiesIn(group, change).every((one) => one.includes("/"));
-  if (side === "extra")
-    return change.kind === "insert" && isGuarded && !isDescribed && hasClearQuantity(group, difference);
+  const isSecondBooking = change.kind === "insert" && isGuarded && !isDescribed;
+  if (side === "extra") return isSecondBooking && hasClearQuantity(group, difference);
   if (change.expires || !isOtherNumber(group, difference)) return false;
   return writesOnce(group).some(
     (one) =>

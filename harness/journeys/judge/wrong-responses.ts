@@ -7,7 +7,7 @@ import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
 import { decided, type Weight } from "./policy.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
-import { cleanOf, countOf, isOfEachTry } from "./right-ends.ts";
+import { cleanOf, countOf, hasSuccess, isOfEachTry } from "./right-ends.ts";
 import { likenessOf } from "./roles/likeness.ts";
 import { roleOf } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
@@ -32,8 +32,7 @@ export function wrongResponseIn(comparison: Comparison, isRight: boolean): Wrong
 function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const { trial, explainsResponses } = comparison;
   if (trial.kind === "variation") return replayOfOtherRequest(comparison);
-  const hasSuccess = trial.end.responses.some(({ reading }) => reading === "success");
-  if (trial.fault && !hasSuccess) return lastingRefusal(comparison, isRight);
+  if (trial.fault && !hasSuccess(trial)) return lastingRefusal(comparison, isRight);
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
   return isRight ? (otherResults(comparison) ?? serverError(comparison)) : null;
 }
@@ -103,7 +102,8 @@ function otherResults({ group, trial }: Comparison): Finding | null {
 
 function serverError({ trial }: Comparison): Finding | null {
   const error = trial.end.responses.find(({ status }) => status >= 500 || status === 0);
-  if (trial.fault || trial.kind === "order" || trial.kind === "early" || error === undefined) return null;
+  const mayCauseError = trial.fault || trial.kind === "order" || trial.kind === "early";
+  if (mayCauseError || error === undefined) return null;
   return {
     kind: "server-error",
     told: "success-and-refusal",

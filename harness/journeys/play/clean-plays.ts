@@ -1,4 +1,5 @@
-/** The clean sequences of one group on its checkpoints. They show what is right, and that a restore still works. */
+/** The clean plays of one route: its requests in turn, without a fault. They show what is right, and that a restore still works. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../environment/until.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -55,7 +56,7 @@ export class CleanPlays implements PlaySetting {
   readonly main: FixedRequest;
   /** By name, with the main one. */
   readonly requests = new Map<string, FixedRequest>();
-  /** By story. */
+  /** By story: the name of another state to begin at, such as "after POST /refunds". Undefined is the recorded one. */
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
   readonly varyingFields = new Set<string>();
   tools: TrialTools;

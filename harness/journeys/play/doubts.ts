@@ -1,4 +1,5 @@
-/** Why the plays of some routes prove nothing: they have met a mock of the team in the state that other plays left. */
+/** No restore reaches a mock that the user runs. A play that has met the state which other plays left there proves nothing. */
+
 import type { Doubt } from "../../model/run/store-state.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 

@@ -1,4 +1,5 @@
-/** A restart cannot cure a request whose JWT has expired. Only a new recording can. */
+/** Finds an expired JWT in a request. A restart cannot cure that; only a new recording can. */
+
 import { parseJson } from "../../core/json.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 

@@ -96,9 +96,8 @@ export class Findings {
   wouldHang(trial: NamedPlan): boolean {
     const isAlike = (one: NamedPlan): boolean =>
       familyOf(one) === familyOf(trial) && faultIn(one.plan) === faultIn(trial.plan);
-    return this.#failures.some(
-      (one) => one.isSlow && one.plan.words !== trial.plan.words && (isAlike(one) || contains(trial, one)),
-    );
+    const slowOthers = this.#failures.filter((one) => one.isSlow && one.plan.words !== trial.plan.words);
+    return slowOthers.some((one) => isAlike(one) || contains(trial, one));
   }
 
   #failuresLike(trial: NamedPlan) {

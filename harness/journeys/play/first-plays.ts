@@ -1,4 +1,4 @@
-/** The first clean plays of a request. They must equal its recording, and they show its pace and its points. */
+/** The first clean plays of a request. They must equal its recording, and they show its timing, statements, and calls. */
 
 import { until } from "../../environment/until.ts";
 import { differenceInWords, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";

@@ -246,8 +246,9 @@ export class Gate implements Disposable {
   async #pass(source: HeldSession | SeenCall, { statement, process }: Flight, isAfter: boolean): Promise<Action> {
     const trap = this.#trap;
     const due = trap?.isAfter === isAfter ? trap.at.statement : undefined;
+    const isDue = due && due.name === statement?.name && due.nth === statement.nth;
     let action: Action = "go";
-    if (trap && due && due.name === statement?.name && due.nth === statement.nth) {
+    if (trap && isDue) {
       this.#trap = undefined;
       this.#held = source;
       action = await (trap.at.isLate ? this.job.heldDuring(() => trap.spring(process)) : trap.spring(process));

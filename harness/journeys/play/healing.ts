@@ -22,7 +22,7 @@ export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[]
   const sites = before.map(siteOfDifference);
   const named = sites.filter((site) => review.sites.some((one) => site.startsWith(one.replace(/^\S+ /, ""))));
   const wrong = named.length > 0 ? named : sites;
-  // Nothing takes a call back.
+  // No later request can undo a call.
   if (wrong.length === 0 || before.some(({ change, side }) => change.kind === "call" && side === "extra"))
     return undefined;
   for (const healer of later.filter(({ name }) => !sequence.includes(name))) {

@@ -18,7 +18,7 @@ export async function learnKeptTimes(
   playAgain: () => Promise<Play | null>,
 ): Promise<readonly string[]> {
   if (!wrong.isChangedByAge) return [];
-  // A deadline is there to pass. Without any time that ages, nothing would recover.
+  // Deadlines must keep ageing, or nothing would recover.
   const stamps = [...wrong.agedTimes].flatMap(([site, isStamp]) => (isStamp ? site : []));
   const choices = [...stamps.slice(0, COLUMNS_MAX).map((one) => [one]), ...(stamps.length > 1 ? [stamps] : [])];
   const known = plays.keptTimes;

@@ -47,9 +47,8 @@ export function maskedChanges(
     const isToken = isTokenField(column) && /^[a-z_.-]+$/i.test(text);
     const isSecret =
       isSecretOrCardField(column) || isToken || isShortSecret(column, text) || redacted(text, secrets) !== text;
-    return !isSecret && (READABLE.test(text) || STATE.test(`${column}=${text}`) || isNumeric(text))
-      ? text
-      : hashed(text);
+    const isReadable = READABLE.test(text) || STATE.test(`${column}=${text}`) || isNumeric(text);
+    return isReadable && !isSecret ? text : hashed(text);
   };
   return changedRows(from, to).flatMap((row) => {
     if (isLeftOut?.(row)) return [];

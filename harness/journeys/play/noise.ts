@@ -14,7 +14,7 @@ export class Noise {
   readonly doubts = new Doubts();
   /** No clean play of a request writes them, so a timer does. */
   readonly ofTimers = new Set<string>();
-  /** An effect may hide there, so they prevent a pass. */
+  /** These prevent a pass, because an effect may hide there. */
   readonly unsteady = new Set<string>();
   /** What no trial compares. It grows with the clean plays. */
   readonly varying: Growing = {};

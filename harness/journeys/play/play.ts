@@ -1,4 +1,4 @@
-/** One trial on a restored checkpoint: its requests, and what has changed since then. */
+/** One play of a trial on a checkpoint: its requests, and what has changed since then. */
 
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -88,7 +88,7 @@ export class Play {
     trialPlans.set(this.trial.marker, plan);
   }
 
-  /** The members that have no success yet. */
+  /** The requests that have no success yet. A member is a request, by its name. */
   get open(): readonly string[] {
     const isDone = (name: string) =>
       this.end.responses.some(({ member, reading }) => member === name && reading === "success");

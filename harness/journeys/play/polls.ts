@@ -133,7 +133,8 @@ export class Polls {
       const isExpected = performance.now() < writtenAt + LATE.times * poll.periodMs + LATE.ms;
       const isGone =
         poll.sentAt < this.#startedAt && writtenAt - this.#startedAt > GONE.times * poll.periodMs + GONE.ms;
-      return poll.periodMs <= periodMsMax && poll.sentAt < writtenAt && isExpected && !isGone;
+      const willLook = poll.sentAt < writtenAt && isExpected && !isGone;
+      return poll.periodMs <= periodMsMax && willLook;
     });
   }
 

@@ -1,4 +1,5 @@
-/** Experiments on a confirmed failure without a fault. They show a team how likely it is in production. */
+/** Tries a confirmed race or repeat again, without a hold or on one replica. That shows how likely it is in production. */
+
 import type { TrialEnd } from "../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";

@@ -28,9 +28,10 @@ export async function cachesIn(
 ): Promise<readonly string[]> {
   const usable = all.filter(({ answer, outcome }) => answer !== "untested" && outcome?.kind === "responded");
   const fillings = usable.flatMap((one) =>
-    one.changes.flatMap(({ kind, place, expires }) =>
-      kind === "insert" && (expires || one.request.method === "GET") && !others.includes(place) ? { place, one } : [],
-    ),
+    one.changes.flatMap(({ kind, place, expires }) => {
+      const mayFillCache = kind === "insert" && (expires || one.request.method === "GET");
+      return mayFillCache && !others.includes(place) ? { place, one } : [];
+    }),
   );
   const caches: string[] = [];
   for (const [place, [{ one: filler }]] of [...grouped(fillings, ({ place }) => place)].slice(0, PLACES_MAX)) {
@@ -72,7 +73,8 @@ async function playWithout(plays: CleanPlays, request: JourneyRequest, place: st
     .changes(usual.end, emptied.end)
     .some((one) => one.place === place && Object.values(one.was ?? {}).some(isNumeric));
   const isRemoved = !tablesIn(emptied.base).get(place)?.rows.size;
-  if (!isRemoved || !hasSameResponse || !hasSameEffects || hasOtherNumber) return "changed";
+  const endsAlike = hasSameResponse && hasSameEffects && !hasOtherNumber;
+  if (!isRemoved || !endsAlike) return "changed";
   const fills = (changes: readonly StateChange[]) =>
     changes.some((one) => one.place === place && one.kind === "insert");
   return fills(emptied.changes) && !fills(usual.changes) ? "filled" : "unchanged";

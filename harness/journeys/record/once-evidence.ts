@@ -1,7 +1,8 @@
 /**
- * Does a request promise to take effect once? The names of its headers and fields decide that. A wrong guess loses
- * no request, and `routes` in the target file corrects it.
+ * Does a request promise to take effect once? Its contract says so, or else the names of its route, headers, and fields
+ * suggest it. A route is tested in both cases, and `routes` in the target file corrects a wrong guess.
  */
+
 import { fieldIn } from "../../core/field.ts";
 import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";

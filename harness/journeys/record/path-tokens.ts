@@ -40,7 +40,8 @@ export class PathTokens {
       const [value, after = ""] = [percentDecoded(part), parts[index - 1]];
       const isKnown = this.#known.has(value) || isStoredToken(value, state);
       const isCode = this.#short.has(value) && (MAY_TAKE_TOKEN.test(after) || !mayBeId(value, after, state));
-      if (part === "" || !(isKnown || isCode || byForm.includes(part))) return false;
+      const isSecret = isKnown || isCode || byForm.includes(part);
+      if (part === "" || !isSecret) return false;
       if (SHORT_NUMBER.test(part)) keepShortSecret({ digits: part, name: `${after}/` });
       else for (const spelling of [part, value]) keepToken(spelling);
       return true;

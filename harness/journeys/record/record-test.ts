@@ -1,4 +1,18 @@
-/** Runs the command of a journey once, and takes a checkpoint before and after each of its requests. */
+/**
+ * A recording turns a test into requests that can be tried one by one. Each request keeps its exact bytes and the state
+ * of all stores before it, so a trial needs neither the test nor a description of the request.
+ *
+ * Take a test that signs in, creates an order, and pays it.
+ *
+ * 1. This file runs its command against the proxy of recorder.ts, and takes a checkpoint before and after each request.
+ * 2. journey-requests.ts gives each request a name that it has in every run, such as `POST /orders/:id/pay`.
+ * 3. once-evidence.ts finds that the payment has an `Idempotency-Key`, so it promises to take effect once.
+ * 4. find-writers.ts plays each request again on its checkpoint. Those that write or call become the routes to test.
+ * 5. route-facts.ts collects what the judge must know, such as the tables that experiments show to be caches or logs.
+ *
+ * suite/ gets such requests from tests that call the application in their own process.
+ */
+
 import { readFile, writeFile } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
 import { adviceOnResponses, type TestRequest } from "../../environment/dependencies/poor-responses.ts";

@@ -60,10 +60,8 @@ function storesResponse({ after = {} }: ChangedRow, { response }: JourneyRequest
     .flatMap((text) => text?.match(/\w+/g) ?? []);
   const hasAll = (value: string): boolean => texts.every((text) => value.includes(text));
   const decoded = (value: string): string => Buffer.from(value.replace(/^\\x/, ""), "hex").toString();
-  return (
-    texts.length > 0 &&
-    Object.values(after).some((value) => value && !isLargeCell(value) && (hasAll(value) || hasAll(decoded(value))))
-  );
+  const holdsResponse = (value: string): boolean => hasAll(value) || hasAll(decoded(value));
+  return texts.length > 0 && Object.values(after).some((value) => value && !isLargeCell(value) && holdsResponse(value));
 }
 
 /** It has only the key, times, hashes, and a number of its own as its id. A key of Redis may have any short mark. */
@@ -73,7 +71,9 @@ function isBare(row: ChangedRow, request: JourneyRequest): boolean {
   return Object.entries(after).every(([column, value]) => {
     const isId = table.key.join() === column && isNumeric(value);
     const isMark = column === "value" && Boolean(after["expires"]) && /^\w{0,12}$/.test(value ?? "");
-    return value === null || own.includes(column) || isId || isMark || WHOLE_TIME.test(value) || HASH.test(value);
+    const namesRow = own.includes(column) || isId || isMark;
+    const saysNothing = value === null || WHOLE_TIME.test(value) || HASH.test(value);
+    return namesRow || saysNothing;
   });
 }
 

@@ -25,7 +25,7 @@ export function laterThan({ request, all }: JourneyRoute): readonly JourneyReque
   return all.slice(all.indexOf(request) + 1);
 }
 
-/** Makes it a member of the route's group, and returns its name. */
+/** Lets the trials of the route send this request, and returns its name. */
 export function join({ run }: JourneyRoute, request: FixedRequest): string {
   if (!run.plays.requests.has(request.name)) run.plays.requests.set(request.name, request);
   return request.name;

@@ -1,3 +1,5 @@
+/** Races of different requests for one limit or one row, such as two payments from a wallet that covers only one. */
+
 import type { RaisedAmount } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { ANY_TABLE } from "../play/polls.ts";

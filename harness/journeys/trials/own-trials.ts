@@ -41,7 +41,8 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const isReplayed = callsOf(twice) > callsOf(once) && !again.some(({ change }) => change.kind === "call");
   const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
   // Whatever was meant, an amount that is booked twice while the provider acts once is wrong.
-  if (effect === "runs-again" && isReplayed && hasAmount && !plays.main.onceBy && !run.facts.answer)
+  const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;
+  if (booksReplayAgain && !plays.main.onceBy && !run.facts.answer)
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });
 }
 

@@ -46,9 +46,9 @@ export const tryPairs: Phase = async (route, extent, routes) => {
   const writers = route.all.filter(
     (one, at, all) => one.changes.length > 0 && all.findIndex(({ shape }) => shape === one.shape) === at,
   );
-  const aimed = writers.flatMap(
-    (other) => (other.route !== request.route && isTested(other) && aimedAt(request, other)) || [],
-  );
+  const aimed = writers
+    .filter((other) => other.route !== request.route && isTested(other))
+    .flatMap((other) => aimedAt(request, other) ?? []);
   for (const other of aimed.slice(0, most)) await tryRace(route, other, extent);
   const sibling = (await siblingsOf(route))?.(1);
   if (sibling === request) return;
@@ -70,7 +70,8 @@ async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Exten
   const works = alone.play.open.length === 0 && alone.trial.end.changes.length > 0;
   const ours = await handlerOf(run, name);
   const afterEffect = afterFirstEffect(ofRequest(ours).points);
-  if (!works && (isTwin || (afterEffect.length === 0 && plays.main.onceBy !== "event"))) return false;
+  const mayEnableOther = !isTwin && (afterEffect.length > 0 || plays.main.onceBy === "event");
+  if (!works && !mayEnableOther) return false;
   const both = await plays.of([name, other]);
   if (!works && both.play.open.length > 0) return false;
   const reversed = await plays.of([other, name]);
@@ -126,7 +127,9 @@ function closeness(one: JourneyRequest, other: JourneyRequest): number {
   if (sharesRow(one, other)) return 3;
   const isRead = (writer: JourneyRequest, reader: JourneyRequest) =>
     writer.changes.some(({ place }) => reader.reads.includes(baseNameOf(place)));
-  return (isRead(one, other) && isRead(other, one)) || (one.onceBy === "event" && other.onceBy === "event") ? 1 : 0;
+  const readEachOther = isRead(one, other) && isRead(other, one);
+  const areEvents = one.onceBy === "event" && other.onceBy === "event";
+  return readEachOther || areEvents ? 1 : 0;
 }
 
 function rowsOf(request: JourneyRequest): ReadonlySet<string> {

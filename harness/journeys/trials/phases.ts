@@ -1,6 +1,15 @@
 /**
- * The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. They form tiers, and
- * a route that does not play clean is cured before the next tier begins.
+ * A trial disturbs one recorded request in one way: it repeats it, races it, or injects a fault. Its plan is plain data, and
+ * it expects nothing of its own, because the judge compares its end with clean sequences. A phase is one kind of trial.
+ *
+ * Take the phase "errors" on `POST /orders`, whose clean play inserts an order, calls a provider, and commits.
+ *
+ * 1. plans/route-plans.ts makes a plan for each of these points, such as "the call fails".
+ * 2. own-trials.ts hands each plan to `run.try`, and `play/` does the rest.
+ *
+ * This file lists the phases, the likeliest first. They form tiers. schedule/ gives each route one phase before any route
+ * gets the next, and cures a route that no longer plays clean before the next tier. requests/ makes changed copies of a
+ * request, and keys/ checks the promises of a contract. To add a kind of trial, write a `Phase` and list it here.
  */
 
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";

@@ -1,3 +1,5 @@
+/** The ledger of related messages. All messages about one object together are one operation. */
+
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { olderMeasure } from "../../model/run/older-files.ts";

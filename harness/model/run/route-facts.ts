@@ -1,4 +1,4 @@
-/** What the history holds about a group whose trials begin at a checkpoint, such as one route of a journey. */
+/** What the history holds about one route of a journey, and about the end of each of its trials. */
 
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
@@ -128,7 +128,7 @@ export interface TrialEnd {
   readonly ageings?: readonly { readonly at: number; readonly ms: number }[];
   /** Only for a clean trial: it has waited until keys expired, so it explains only a trial with a fault, which waits too. */
   readonly hasOutlastedKeys?: true;
-  /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial is accused. */
+  /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial can fail its route. */
   readonly isSecondPlay?: true;
   /** It looked wrong, and got no second play because another trial of its family has failed. */
   readonly isUnconfirmed?: true;

@@ -1,4 +1,4 @@
-/** The questions that the runner may ask the judge about the trials on a checkpoint. */
+/** The questions that `journeys/play/` may ask the judge during a run. */
 
 import type { TrialReview } from "./route-facts.ts";
 import type { RouteGroup, RouteTrial } from "./route-group.ts";

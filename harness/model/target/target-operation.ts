@@ -7,6 +7,9 @@ import { field, headers, json, jsonObject, path, text } from "./schema-text.ts";
 import { setup } from "./setup.ts";
 import { signSchema } from "./signature.ts";
 
+/** How a service refuses an invalid body, unless the target file names other statuses. */
+export const INVALID_STATUSES: readonly number[] = [400, 422];
+
 /** Fields that replace those of the body, or the whole body as text for spellings that YAML would not preserve. */
 export const variation = z
   .union([z.strictObject({ raw: z.string() }), jsonObject])
@@ -90,7 +93,7 @@ const operationKeys = z.strictObject({
     .describe("Pairs of bodies that look alike but mean two different requests"),
   invalid: variation.optional().describe("A body that the service must refuse as invalid"),
   invalidStatus: statuses
-    .default([400, 422])
+    .default([...INVALID_STATUSES])
     .describe("The statuses of that refusal, each with or without an error code"),
   compensated: variation
     .optional()

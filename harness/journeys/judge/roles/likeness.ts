@@ -11,7 +11,7 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
-import { differencesFrom } from "../differences.ts";
+import { differencesFrom, isExtraRow } from "../differences.ts";
 import { isOfEachTry, playsFor, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import {
@@ -50,16 +50,19 @@ export function looksLikeLog(group: RouteGroup, write: StateDifference): boolean
 
 /** The service keeps a repeat from writing there, and the request writes only records beside it. */
 export function isOnlyEffect(group: RouteGroup, { change, column }: StateDifference): boolean {
-  const { repeat, wasSafe } = group.restored;
-  const changes = writesOnce(group);
-  // A login that replaces its session is not guarded.
-  const isGuarded = (repeat?.effect ?? "runs-again") !== "runs-again" && changes.every(({ kind }) => kind !== "delete");
-  const isWritten = changes.some(({ place }) => place === change.place);
+  const { wasSafe } = group.restored;
+  const isWritten = writesOnce(group).some(({ place }) => place === change.place);
   const isRepeated = isOfEachTry(group, change.place) && wasSafe === undefined;
   const isWhole = column === undefined || isNamedAsRecord(change.place);
-  return (
-    (isGuarded || wasSafe !== undefined) && isWritten && isWhole && !isRepeated && !hasLastingWrite(group, change.place)
-  );
+  const isWrittenOnce = isWritten && isWhole && !isRepeated;
+  const isOrWasGuarded = guardsRepeat(group) || wasSafe !== undefined;
+  return isOrWasGuarded && isWrittenOnce && !hasLastingWrite(group, change.place);
+}
+
+/** A repeat does not run again. A login that replaces its session has no guard, although its repeat ends in the same state. */
+function guardsRepeat(group: RouteGroup): boolean {
+  const { effect = "runs-again" } = group.restored.repeat ?? {};
+  return effect !== "runs-again" && writesOnce(group).every(({ kind }) => kind !== "delete");
 }
 
 /** A request that writes nothing else exists to change that number, whatever its name is. */
@@ -74,7 +77,7 @@ function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: S
 
 function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): boolean {
   const { change, column } = difference;
-  const { onceBy, isPage, ofEachRequest = [], repeat, wasSafe, varying } = group.restored;
+  const { onceBy, isPage, ofEachRequest = [], wasSafe, varying } = group.restored;
   const changes = writesOnce(group);
   const isKeyless = !(group.name in onceBy);
   // A page fills caches and counts its views. One that makes a call or changes a state is a request like any other.
@@ -91,8 +94,7 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
   // A hold on a seat expires too, and may be all that its request writes.
   const mayBeHold = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
-  const isSafe = (repeat?.effect ?? "runs-again") !== "runs-again";
-  const isGuarded = isSafe && !isPassing && changes.every(({ kind }) => kind !== "delete");
+  const isGuarded = !isPassing && guardsRepeat(group);
   const needsOtherWrite = !isKeyless || wasSafe || mayBeHold || isGuarded;
   return !needsOtherWrite || hasLastingWrite(group, change.place);
 }
@@ -102,7 +104,8 @@ function hasLastingWrite(group: RouteGroup, besides: string): boolean {
 }
 
 /** The service stores each delivery of an event, and flags a repeat. A row of nothing but ids may link to it. */
-function likeFlaggedRepeat({ change, side }: StateDifference, { group, differences }: Comparison): string | undefined {
+function likeFlaggedRepeat(difference: StateDifference, { group, differences }: Comparison): string | undefined {
+  const { change } = difference;
   const isFlagged = ({ place, cells }: StateChange): boolean =>
     isOfEachTry(group, place) &&
     writesOnce(group).some(
@@ -110,7 +113,7 @@ function likeFlaggedRepeat({ change, side }: StateDifference, { group, differenc
         first.place === place &&
         Object.keys(cells).some((one) => FLAG.test(one) && cells[one] === "true" && first.cells[one] === "false"),
     );
-  if (side !== "extra" || change.kind !== "insert" || group.restored.onceBy[group.name] !== "event") return undefined;
+  if (!isExtraRow(difference) || group.restored.onceBy[group.name] !== "event") return undefined;
   const isLink = isOfEachTry(group, change.place) && Object.keys(change.cells).every((one) => /(^|_)id$/.test(one));
   const rows = isLink ? differences.flatMap((one) => (one.side === "extra" ? one.change : [])) : [change];
   return rows.some(isFlagged) ? "the service stores the repeat, and flags it" : undefined;
@@ -138,7 +141,8 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   const isOfNewRow = change.kind === "insert" && (side !== "other" || isOtherText);
   // A log describes the work in a document, with its amounts.
   const amounts = namedAmountsIn(change, varying).filter((one) => !(one.includes("/") && mayBeLog(change.place)));
-  if (!trial.fault || !isOfNewRow || group.name in onceBy || amounts.length > 0) return undefined;
+  const hasNothingAtStake = !(group.name in onceBy) && amounts.length === 0;
+  if (!trial.fault || !isOfNewRow || !hasNothingAtStake) return undefined;
   const others = clean.end.changes.filter(({ place }) => place !== change.place);
   if (!others.some(({ place }) => trial.end.changes.some((one) => one.place === place))) return undefined;
   if (isOtherText) return "a new row has another text";
@@ -157,7 +161,8 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
 /** Two requests overwrite a text, and another order of them leaves this one. */
 function likeLastWriter(difference: StateDifference, { group, trial }: Comparison): string | undefined {
   const { change, column = "" } = difference;
-  if (trial.fault || change.kind !== "update" || isOtherAmount(difference) || isState(column)) return undefined;
+  const isOverwrittenText = change.kind === "update" && !isOtherAmount(difference) && !isState(column);
+  if (trial.fault || !isOverwrittenText) return undefined;
   const site = siteOfDifference(difference);
   const isOfOtherOrder = playsFor(group, trial).some(
     (other) =>

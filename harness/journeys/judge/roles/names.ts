@@ -1,4 +1,7 @@
-/** What the English name of a column suggests. It may rank a finding or propose a log, and never excuses one by itself. */
+/**
+ * What the English name of a table or column suggests. A name ranks findings, and makes a question of a failure. Without
+ * a snapshot that lists the logs, it also makes a log of a table in which no promise and no quantity is at stake.
+ */
 
 import { isRecordTable, senseOfColumn, senseOfTable } from "../../../judge/footprints/usual-names.ts";
 import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../../model/run/state-changes.ts";
@@ -47,10 +50,9 @@ export function mayBeLog(place: string): boolean {
 
 /** The columns of a change with a number that is not named as an id, a code, or a count of tries. */
 export function namedAmountsIn({ place, cells }: StateChange, varying: Varying): readonly string[] {
+  const isAmount = (column: string): boolean => isNamedAsAmount(column) && !(`${place}.${column}` in varying);
   return Object.entries(cells).flatMap(([column, value]) =>
-    isNumeric(value) && isNamedAsAmount(column) && Number(value) !== 0 && !(`${place}.${column}` in varying)
-      ? column
-      : [],
+    isNumeric(value) && Number(value) !== 0 && isAmount(column) ? column : [],
   );
 }
 

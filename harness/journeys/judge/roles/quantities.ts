@@ -21,8 +21,9 @@ export function hasClearQuantity(group: RouteGroup, difference: StateDifference)
 /** An unclear number counts too, unless it is named as an id or a code. An older history has no schema to clear it. */
 export function mayHaveQuantity(group: RouteGroup, difference: StateDifference): boolean {
   const isOlder = group.restored.evidence === undefined;
+  const staysUnclear = (column: string): boolean => !isOlder && !isNamedAsCode(column);
   return numbersIn(group, difference).some(
-    ({ sense, column, isRequested }) => sense === "quantity" || isRequested || !(isOlder || isNamedAsCode(column)),
+    ({ sense, column, isRequested }) => sense === "quantity" || isRequested || staysUnclear(column),
   );
 }
 
@@ -75,7 +76,8 @@ function senseOfCell(group: RouteGroup, change: StateChange, column: string, val
   const { evidence, varying } = group.restored;
   const site = `${change.place}.${column}`;
   const { type, isKnownId, fields = [] } = evidence?.numbers[site] ?? {};
-  if (value === null || !isNumeric(value) || Number(value) === 0 || type === "id") return "none";
+  if (value === null || type === "id") return "none";
+  if (!isNumeric(value) || Number(value) === 0) return "none";
   if (column.includes("/") && isCopy(group, value)) return "none";
   if (type === "decimal" || /[.-]/.test(value)) return "quantity";
   if (site in varying || value.length > QUANTITY_DIGITS_MAX) return "none";

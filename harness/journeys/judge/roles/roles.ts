@@ -42,7 +42,7 @@ export function isColumnRole({ restored }: RouteGroup, write: StateDifference, {
   return tables !== undefined || !isNamedAsRecord(write.change.place);
 }
 
-/** For the repeat of a route that runs again. It gets no tick, so a log needs no line in the snapshot here. */
+/** For the repeat of a route that runs again. It does not pass anyway, so a log needs no line in the snapshot here. */
 export function isRecord(group: RouteGroup, write: StateDifference): boolean {
   return roleOf(group, write) !== undefined || (!mayHaveQuantity(group, write) && looksLikeLog(group, write));
 }

@@ -2,23 +2,25 @@
  * What a target file says about an operation, experiments find out about a recorded route: a valid other payload, an
  * invalid one, another user, and the point before its effect.
  */
+
 import { onceFor } from "../../../core/once-for.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
+import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
 import { join } from "../journey-route.ts";
 import { effectAlone } from "../key-trials.ts";
 import { handlerOf } from "../own-trials.ts";
+import type { HeardPoint } from "../plans/route-plans.ts";
 import { asOtherUsers, copyOf, withOtherFields } from "../requests/variants.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
 /** Each costs a play. */
 const CANDIDATES_MAX = 4;
-const INVALID_STATUSES = [400, 422];
 
 export async function acceptsFreshKey(route: KeyedRoute): Promise<boolean> {
   return (await alone(route, {})).reading === "success";
@@ -98,7 +100,8 @@ export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<bool
 /** The writes and calls before the response, those of the effect first. The key is likely to be claimed by then. */
 export async function holdPoints(run: RouteRun): Promise<readonly HandlerPoint[]> {
   const { points } = await handlerOf(run, run.name);
-  const held = points.filter(({ at }) => at.statement && !at.isLate && !at.isImplicit && at.kind !== "read");
+  const canBeHeld = (at: HandlerPoint) => at.statement && !at.isLate && !at.isImplicit;
+  const held = points.filter(({ at }) => canBeHeld(at) && at.kind !== "read");
   const effect = await effectPoint(run);
   return [...new Set([...(effect?.statement ? [effect] : []), ...held.map(({ at }) => at).reverse()])];
 }
@@ -109,10 +112,9 @@ export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefin
   const { records } = run;
   const effects = trial.end.changes.filter(({ place }) => !records.includes(place));
   const tables = effects.map(({ place }) => baseNameOf(place));
-  const heard = points.find(
-    ({ at, tables: own }) =>
-      !at.isLate && (at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)))),
-  );
+  const isEffect = ({ at, tables: own }: HeardPoint): boolean =>
+    at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)));
+  const heard = points.find((one) => !one.at.isLate && isEffect(one));
   if (heard !== undefined || run.plays.tools.stage.running.controls.sqlite === undefined) return heard?.at;
   // No proxy hears SQLite, so a write there is known by what it does to its table.
   return effects.flatMap(({ place, kind }) =>

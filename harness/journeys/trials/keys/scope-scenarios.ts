@@ -34,9 +34,8 @@ export const otherRoute: KeyScenario = {
   families: ["other-route"],
   async play(route) {
     const { request, all } = route;
-    const others = all.filter(
-      (one) => one.route !== request.route && one.key && one.onceBy === request.onceBy && haveOneUser(one, request),
-    );
+    const keyedAlike = all.filter((one) => one.key && one.onceBy === request.onceBy);
+    const others = keyedAlike.filter((one) => one.route !== request.route && haveOneUser(one, request));
     if (others.length === 0) return { notChecked: "its user sends a key to no other route" };
     for (const of of others.slice(0, OTHER_ROUTES_MAX))
       if (await acceptsSecond(route, { of })) return retried(route, { of }, [{}]);

@@ -1,4 +1,5 @@
-/** Gives a trial on a checkpoint its identity. Unlike the words of a plan, these names never change. */
+/** The name by which known failures tell a trial from the others. Unlike the words of a plan, these names never change. */
+
 import { type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
 import type { RouteFacts } from "../../../model/run/route-facts.ts";

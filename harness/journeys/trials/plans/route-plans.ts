@@ -80,10 +80,11 @@ export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): r
 }
 
 export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
+  const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || !isQuick;
   const faults = sampled(points, isQuick).flatMap(({ at, isDurable }): readonly HandlerFault[] => [
     // The scripts of a queue are not the code of the service.
     ...(at.isImplicit || (at.isLate && at.statement?.name === "eval") ? [] : [errorAt(at)]),
-    ...(isDurable && at.statement && (at.kind === "call" || !isQuick) ? [{ id: "reply-lost", at } as const] : []),
+    ...(isDurable && at.statement && isWorthLostReply(at) ? [{ id: "reply-lost", at } as const] : []),
   ]);
   return faults.map((fault) => faultTrial(member, fault));
 }
@@ -117,8 +118,10 @@ export function killTrials(
   );
   const isTried = (effect: HeardPoint): boolean =>
     stops.has(points.filter(({ isDurable }) => isDurable).indexOf(effect));
-  const before = effects.filter((one, index) => (index > 0 && !isTried(one)) || one.at.isLate || !isQuick);
-  const after = effects.slice(-1).filter(({ at }) => !isQuick || at.kind === "call" || (isOnce && before.length === 0));
+  const leavesNewState = (one: HeardPoint, index: number) => (index > 0 && !isTried(one)) || one.at.isLate;
+  const before = isQuick ? effects.filter(leavesNewState) : effects;
+  const needsOneKill = isOnce && before.length === 0;
+  const after = effects.slice(-1).filter(({ at }) => !isQuick || at.kind === "call" || needsOneKill);
   return [
     ...before.map(({ at }) => faultTrial(member, { id: "kill", at, isAfter: false })),
     // The retry of a job may exist only in the memory of its process.

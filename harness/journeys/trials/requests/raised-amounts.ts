@@ -19,9 +19,9 @@ export async function* raisedAmountsOf(
   { request, key }: JourneyRequest,
   fits: (raised: RaisedAmount) => Promise<boolean>,
 ): AsyncGenerator<RaisedAmount> {
+  const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text);
   const numbers = bodyFieldsOf(request).filter(
-    ({ name, value }) =>
-      isNumeric(String(value)) && Number(value) !== 0 && String(value) !== key && !isShortSecret(name, String(value)),
+    ({ name, value }) => isNumeric(String(value)) && Number(value) !== 0 && !mustStay(name, String(value)),
   );
   for (const { name: field, value } of numbers.slice(0, FIELDS_MAX)) {
     let times = 1;

@@ -42,9 +42,8 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
 export function withNewValues(request: JourneyRequest): readonly Siblings[] {
   const isNew = (value: string): boolean =>
     holds(request.settled, JSON.stringify(value)) && !holds(request.before, JSON.stringify(value));
-  const free = [...fieldsOf(request.request)].filter(
-    ([, value]) => (/^\D/.test(value) || value.match(RANDOM_ID)) && FREE_PART.test(value) && isNew(value),
-  );
+  const isFreeText = (value: string) => (/^\D/.test(value) || value.match(RANDOM_ID)) && FREE_PART.test(value);
+  const free = [...fieldsOf(request.request)].filter(([, value]) => isFreeText(value) && isNew(value));
   const choices = free.length > 1 ? [free, ...free.slice(0, FIELDS_MAX).map((one) => [one])] : free.map((one) => [one]);
   return choices.map((fields) => (number) => {
     const other = fields.reduce(

@@ -1,3 +1,5 @@
+/** Copies of a recorded request with one thing changed: a field, its user, its key, or its object. */
+
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isSecretHeader } from "../../../model/target/secret-names.ts";
@@ -56,7 +58,10 @@ export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean
   return String(credentialsOf(one)) === String(credentialsOf(other));
 }
 
-/** Another operation with the same payload. A request without a key is one already. `number`: from 1. */
+/**
+ * Another operation with the same payload. A request without a key is one already. `number`: from 1. Unlike `freshKey`, it
+ * keeps a short key short, because that may be a number or an id in a path.
+ */
 export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
   if (one.key === undefined) return one;
   const digits = String(number).padStart(2, "0");
@@ -84,9 +89,10 @@ export function aimedAt(one: JourneyRequest, other: JourneyRequest): FixedReques
 function namedRows({ request, before, settled }: JourneyRequest): readonly { place: string; id: string }[] {
   const values = new Set([...request.path.split(/[/?]/), ...fieldsOf(request).values()]);
   return changedRows(before, settled).flatMap(({ place, table, before: row = {} }) =>
-    Object.entries(row).flatMap(([column, id]) =>
-      id && values.has(id) && (table.key.includes(column) || !isNumeric(id)) ? { place: `${place}.${column}`, id } : [],
-    ),
+    Object.entries(row).flatMap(([column, id]) => {
+      const canNameRow = table.key.includes(column) || !isNumeric(id);
+      return id && values.has(id) && canNameRow ? { place: `${place}.${column}`, id } : [];
+    }),
   );
 }
 

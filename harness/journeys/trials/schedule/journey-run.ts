@@ -112,9 +112,8 @@ export class JourneyRun {
     this.#roles = first.#roles;
     const routes = await this.#routesAmong(all, ({ name, shape }) => {
       const { request, run } = first.routes.get(name) ?? {};
-      return (
-        request?.shape === shape && run !== undefined && !run.facts.notTested && !(isQuick && run.writesOnlyRecords)
-      );
+      const isTestedThere = request?.shape === shape && run !== undefined && !run.facts.notTested;
+      return isTestedThere && !(isQuick && run.writesOnlyRecords);
     });
     return routes.filter(({ run: { name, facts } }) => {
       const theirs = first.routes.get(name)?.run.facts;

@@ -12,7 +12,8 @@ export async function* curedByRestarts(journey: JourneyRun, routes: readonly Jou
   for (const route of routes.toSorted((one, other) => Number(other.isRefused) - Number(one.isRefused))) {
     const { isRefused, run, all } = route;
     const isOpen = run.facts.notTested !== undefined && run.facts.answer !== "untested" && !run.facts.repeat;
-    if (!isOpen || (isRefused && expiredTokenIn(route.request.request)) || hasHelped.get(isRefused) === false) continue;
+    const isIncurable = (isRefused && expiredTokenIn(route.request.request)) || hasHelped.get(isRefused) === false;
+    if (!isOpen || isIncurable) continue;
     // The restart for the route before it may have cured this one too.
     const again =
       hasHelped.get(isRefused) && (await playWriter(journey.tools, journey.target, route.request, {})).writer;

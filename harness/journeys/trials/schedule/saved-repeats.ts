@@ -24,7 +24,8 @@ export function compareWithSnapshot(routes: Iterable<JourneyRoute>, { saved }: J
       const [before, effect] = [was[index], now[index]];
       if (effect === undefined) continue;
       const isLike = (one: RepeatEffect): boolean => (isSafeRepeat(effect) ? isSafeRepeat(one) : one === effect);
-      if (effect === "runs-again" && before && isSafeRepeat(before) && lostSafety(was, now)) facts.wasSafe = before;
+      const isRegression = effect === "runs-again" && before && isSafeRepeat(before);
+      if (isRegression && lostSafety(was, now)) facts.wasSafe = before;
       else if (!isUpdated && !was.some(isLike)) facts.isUnsaved = true;
     }
   }

@@ -83,10 +83,7 @@ export class Tiers {
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
     const lacksTrials = (name: string) => phasesUpTo(agenda.tier).some(({ title }) => !agenda.doneOn(name).has(title));
-    return [...routes].flatMap(([name, { run }]) =>
-      run.facts.answer !== "untested" && agenda.isDue(name) && lacksTrials(name) && !agenda.incurable.has(name)
-        ? name
-        : [],
-    );
+    const needsTrials = (name: string) => agenda.isDue(name) && lacksTrials(name) && !agenda.incurable.has(name);
+    return [...routes].flatMap(([name, { run }]) => (run.facts.answer !== "untested" && needsTrials(name) ? name : []));
   }
 }

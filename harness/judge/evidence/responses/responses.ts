@@ -12,6 +12,7 @@ import { type Contract, matchesAny, matchesPromise } from "../../../model/target
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { type Meaning, meaningOf } from "../../../model/target/meaning.ts";
 import { describe, type Responded } from "../../../model/target/operation.ts";
+import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 
 /** A recorded attempt that got a response. */
 export type RecordedResponse = Recorded & { readonly outcome: Responded };
@@ -27,7 +28,11 @@ const OF_A_JOURNEY: EndpointFacts = {
 };
 
 /** For the checks of its contract, with the defaults of an operation. */
-const OF_A_KEYED_ROUTE: EndpointFacts = { ...OF_A_JOURNEY, success: [200, 201, 202, 204], invalidStatus: [400, 422] };
+const OF_A_KEYED_ROUTE: EndpointFacts = {
+  ...OF_A_JOURNEY,
+  success: [200, 201, 202, 204],
+  invalidStatus: [...INVALID_STATUSES],
+};
 
 export function hasResponse(recorded: Recorded): recorded is RecordedResponse {
   return recorded.outcome.kind === "responded";
