@@ -1,6 +1,6 @@
 /**
  * A history is what a run recorded, arranged for the judge: attempts with their outcomes, grouped by effective key and
- * by operation, together with the ground truth. `recording/` makes it, and nothing changes it afterwards.
+ * by operation, together with the ground truth. `history/` makes it, and nothing changes it afterwards.
  */
 
 import type { Contract } from "../target/contract.ts";
