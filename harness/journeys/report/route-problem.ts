@@ -160,9 +160,10 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
 /** Work after the response is a job only if a worker or a poll has found it. */
 function momentOf({ end, trace }: ConfirmedTrial): string {
   if (!end.isInJob) return "";
-  const isOfJob = (trace?.steps ?? []).some(
-    (step) => step.worker !== undefined || (step.type === "statement" && step.isBackground && step.kind === "write"),
-  );
+  const isOfJob = (trace?.steps ?? []).some((step) => {
+    const isBackgroundWrite = step.type === "statement" && step.isBackground && step.kind === "write";
+    return step.worker !== undefined || isBackgroundWrite;
+  });
   return isOfJob || trace === undefined ? " in its job" : " that follows the response";
 }
 

@@ -46,10 +46,8 @@ function marksOf(found: Case, { places, column, disturbance, isOfNewRows }: Fail
   if (kind !== "extra-effect" && kind !== "wrong-final-state")
     return response ? [mark(response, () => "the last response that the client gets")] : [];
   if (last === undefined) return [];
-  const first = steps.find(
-    (one) =>
-      one !== last && isSameStep(one, last) && ((isCall(one) && disturbance !== "race") || hasSameValues(one, last)),
-  );
+  const isSameEffect = (one: Deed): boolean => (isCall(one) && disturbance !== "race") || hasSameValues(one, last);
+  const first = steps.find((one) => one !== last && isSameStep(one, last) && isSameEffect(one));
   if (first === undefined || kind !== "extra-effect")
     return [
       mark(

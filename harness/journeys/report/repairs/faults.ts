@@ -44,14 +44,11 @@ export function earlyAcknowledgement(seen: Seen): Repair | undefined {
 /** A worker removes its job, or marks it as done, before the work is stored. */
 export function jobEndedFirst({ trial, violation, statements, route }: Seen): Repair | undefined {
   const errorAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? Infinity;
-  const taken = statements.find(
-    (one) =>
-      one.makers.length === 0 &&
-      isLasting(one) &&
-      committedAt(one) < errorAt &&
-      !isAt(one, route.places) &&
-      (isRemoval(one) || /^(update |b?[lr]pop |xack )/.test(one.step.text)),
-  );
+  const taken = statements.find((one) => {
+    const isEarlyWriteOfWorker = one.makers.length === 0 && isLasting(one) && committedAt(one) < errorAt;
+    const endsJob = isRemoval(one) || /^(update |b?[lr]pop |xack )/.test(one.step.text);
+    return isEarlyWriteOfWorker && endsJob && !isAt(one, route.places);
+  });
   if (!trial.end.isInJob || violation.harm !== "lost" || taken === undefined) return undefined;
   return {
     id: "finish-job-last",
@@ -69,7 +66,8 @@ export function swallowedError({ trial, violation, first, route }: Seen): Repair
     (one) => one.step.transaction === refused?.step.transaction && isWrite(one) && isAt(one, route.places),
   );
   const isAccepted = trial.end.responses[0]?.reading === "success" && trial.fault?.id === "write-refused";
-  if (!write || !isSql(write) || !isAccepted || trial.end.isInJob || violation.harm !== "lost") return undefined;
+  const isLostDespiteSuccess = isAccepted && !trial.end.isInJob && violation.harm === "lost";
+  if (!write || !isSql(write) || !isLostDespiteSuccess) return undefined;
   return {
     id: "confirm-after-commit",
     about: write.step,

@@ -47,17 +47,14 @@ export function deletedKey({ statements, effects, trial }: Seen): Repair | undef
   const [done, again] = [effects[0], effects.at(-1)];
   const hasFailed = ({ makers }: Statement): boolean =>
     makers.some(({ outcome }) => outcome.kind !== "responded" || outcome.status >= 400);
-  const removal = statements.find(
-    (one) =>
-      one.step.hasKey &&
-      isRemoval(one) &&
-      isLasting(one) &&
-      hasFailed(one) &&
-      (isSql(one) || trial.fault === undefined) &&
-      one.step.at < (again?.step.at ?? 0),
-  );
+  const removal = statements.find((one) => {
+    const deletesKey = one.step.hasKey && isRemoval(one) && isLasting(one);
+    const isOfFailedTry = hasFailed(one) && (isSql(one) || trial.fault === undefined);
+    return deletesKey && isOfFailedTry && one.step.at < (again?.step.at ?? 0);
+  });
   const [retry] = again?.makers ?? [];
-  if (!removal || !done || !retry || [...done.makers, ...removal.makers].includes(retry)) return undefined;
+  if (!removal || !done || !retry) return undefined;
+  if ([...done.makers, ...removal.makers].includes(retry)) return undefined;
   // A key that is completed apart from its effect is still open after such an error. Only one transaction cures that.
   const isCompleted = statements.some(
     ({ step }) => step.hasKey && done.step.type === "statement" && step.transaction === done.step.transaction,
@@ -84,8 +81,9 @@ export function keyInRedis({ statements, first, effects, wrong, violation }: See
   const own = ofKey.filter((one) => !isSql(one) && one.step.writes.length > 0);
   const isUnguarded = ofKey.every((one) => !isSql(one) || writes.includes(one));
   const isClaimed = first.some((one) => own.includes(one) && isChange(one));
-  if (!isOfSql || !isUnguarded || own.length === 0 || !(violation.harm === "twice" ? writes.length > 1 : isClaimed))
-    return undefined;
+  const isKeyOutsideSql = isOfSql && isUnguarded && own.length > 0;
+  const explainsHarm = violation.harm === "twice" ? writes.length > 1 : isClaimed;
+  if (!isKeyOutsideSql || !explainsHarm) return undefined;
   const [done] = writes;
   const key = own.find((one) => done && one.step.at > done.step.at && !isRemoval(one)) ?? own[0];
   return (
@@ -112,7 +110,8 @@ export function endlessLock({ first, last, violation, trial, group }: Seen): Rep
         /^update .*\bset .*(lock|busy|processing|running|progress)/.test(lock.step.text)
       : /^(h?setnx|sadd) |^set (?!.* (EX|PX|EXAT|PXAT)\b).* NX\b/i.test(lock.step.text) &&
         !first.some((one) => /^p?expire/.test(one.step.text) && isChange(one));
-  const lock = first.find((one) => isLasting(one) && !last.includes(one) && isTaken(one) && isEndless(one));
+  const leftByFirst = first.filter((one) => isLasting(one) && !last.includes(one));
+  const lock = leftByFirst.find((one) => isTaken(one) && isEndless(one));
   // Only ageing shows that the lock does not expire.
   if (!isRefused || lock === undefined || trial.end.agedMs === undefined) return undefined;
   return {
@@ -130,8 +129,8 @@ export function endlessLock({ first, last, violation, trial, group }: Seen): Rep
 export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }: Seen): Repair | undefined {
   const [claim, ...others] = first.filter(isLasting);
   const isUndone = ["valid-request-refused", "missing-effect", "wrong-final-state"].includes(violation.kind);
-  if (!claim?.step.hasKey || others.length > 0 || !isUndone || trial.end.isInJob || last.includes(claim))
-    return undefined;
+  const hasLeftOnlyKey = claim?.step.hasKey && others.length === 0 && !last.includes(claim);
+  if (!hasLeftOnlyKey || !isUndone || trial.end.isInJob) return undefined;
   const findsIt = last.some(
     (one) => one.step.hasKey && tablesOf(one).some((table) => claim.step.writes.includes(table)),
   );
@@ -159,9 +158,11 @@ export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }
 /** The effect is committed, and the key that should stop its repeat is not. */
 export function keyAfterWork({ first, last, effects, violation, fitsTransaction }: Seen): Repair | undefined {
   const done = first.find((one) => effects.includes(one));
-  const key = last.find((one) => one.step.hasKey && isSql(one) && isLasting(one) && !effects.includes(one));
+  const storedKeys = last.filter((one) => one.step.hasKey && isSql(one) && isLasting(one));
+  const key = storedKeys.find((one) => !effects.includes(one));
   const again = last.find((one) => effects.includes(one));
-  if (violation.harm !== "twice" || !fitsTransaction || !done || !key || !again) return undefined;
+  if (violation.harm !== "twice" || !fitsTransaction) return undefined;
+  if (!done || !key || !again) return undefined;
   if (last.some((one) => one.step.hasKey && one.step.transaction === again.step.transaction)) return undefined;
   const late = last.find((one) => one.step.hasKey && isLasting(one) && one.step.at > committedAt(again)) ?? key;
   return {

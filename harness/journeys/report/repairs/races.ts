@@ -66,16 +66,13 @@ export function releasedLock({ statements, effects }: Seen): Repair | undefined 
 export function readBesideWrite({ statements, wrong }: Seen): Repair | undefined {
   if (wrong.some(({ side }) => side === "extra")) return undefined;
   for (const write of statements.filter((one) => isLasting(one) && one.makers.length === 1)) {
-    const read = statements.find(
-      ({ step, makers }) =>
-        step.kind === "read" &&
-        makers.length === 1 &&
-        makers[0] === write.makers[0] &&
-        step.transaction !== write.step.transaction &&
-        write.step.at < step.at &&
-        step.at < (write.end?.at ?? 0) &&
-        step.reads.some((table) => write.step.writes.includes(table)),
-    );
+    const read = statements.find(({ step, makers }) => {
+      const isOfSameRequest = makers.length === 1 && makers[0] === write.makers[0];
+      const isBesideTransaction =
+        step.transaction !== write.step.transaction && write.step.at < step.at && step.at < (write.end?.at ?? 0);
+      const readsItsTable = step.kind === "read" && step.reads.some((table) => write.step.writes.includes(table));
+      return isOfSameRequest && isBesideTransaction && readsItsTable;
+    });
     if (read === undefined) continue;
     return {
       id: "read-in-one-transaction",
@@ -127,14 +124,13 @@ function beforeLock({ statements, effects }: Seen, { read, missed }: StaleCheck)
 }
 
 function ofJob({ statements, group, trial }: Seen, { read }: StaleCheck): Words | undefined {
-  const hasItem = statements.some(
-    (one) =>
-      isSameActor(one, read) &&
-      one.step.at < read.step.at &&
-      (one.step.text.includes("skip locked") || (one.step.isBackground && isChange(one))),
-  );
+  const hasItem = statements.some((one) => {
+    const claimsItem = one.step.text.includes("skip locked") || (one.step.isBackground && isChange(one));
+    return claimsItem && isSameActor(one, read) && one.step.at < read.step.at;
+  });
   const isRun = group.restored.isScheduled || (read.step.isBackground && trial.end.isInJob);
-  if (!isSql(read) || !rowsOf(read.step) || hasItem || !isRun) return undefined;
+  const hasFoundRows = isSql(read) && rowsOf(read.step);
+  if (!hasFoundRows || hasItem || !isRun) return undefined;
   return {
     id: "claim-each-item",
     title: "let only one run take an item",
@@ -160,7 +156,8 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
       : `${how}, in the transaction that writes.`;
   const column = worst?.column ?? "";
   const isNumber = route.damage === "wrong-amount" && !column.includes("/");
-  if (kind === "overwrite" && violation.kind !== "extra-effect" && (isNumber || route.partners.length > 0)) {
+  const isLostUpdate = kind === "overwrite" && violation.kind !== "extra-effect";
+  if (isLostUpdate && (isNumber || route.partners.length > 0)) {
     const other = isNumber
       ? `If the request only adds to the value, \`set ${column} = ${column} + …\` works too.`
       : "Or write only the columns that the request changes, and put each check into the condition of the update.";

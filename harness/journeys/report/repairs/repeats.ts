@@ -23,7 +23,8 @@ export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): 
     first.some((one) => one.step.text === step.text && rowsOf(one.step) === 0 && step.digest === one.step.digest);
   const lookup = last.find(isFound);
   const write = last.findLast((one) => isLasting(one) && isAt(one, route.places.slice(0, 1)));
-  if (!lookup || !write || write.step.at < lookup.step.at || route.damage !== "undone-state") return undefined;
+  const writesAfterLookup = lookup && write && write.step.at >= lookup.step.at;
+  if (!writesAfterLookup || route.damage !== "undone-state") return undefined;
   return {
     id: "skip-what-is-done",
     about: write.step,
@@ -80,8 +81,8 @@ export function unrecordedRequest({ group, trial, violation, first, last }: Seen
       ? one.step.hasKey === true
       : one.step.writes.length > 0 && (!isChange(one) || /\b(do update|on duplicate)\b/.test(one.step.text));
   const isAccepted = trial.end.responses.every(({ reading }) => reading === "success");
-  if (!again || violation.harm !== "twice" || trial.sent.length < 2 || !isAccepted || last.some(isLookup))
-    return undefined;
+  const hasRunTwice = violation.harm === "twice" && trial.sent.length >= 2 && isAccepted;
+  if (!again || !hasRunTwice || last.some(isLookup)) return undefined;
   const onceBy = group.restored.onceBy[group.name];
   const id =
     onceBy === "event" ? "the id of the event" : onceBy === "header" || onceBy === "field" ? "the key" : undefined;
@@ -101,8 +102,8 @@ export function unguardedRepeat({ group, first, last, effects, violation }: Seen
   const isOfLast = (one: Deed): boolean => last.some((own) => isSameActor(own, one));
   const again = effects.find(isOfLast);
   const onceBy = group.restored.onceBy[group.name];
-  if (again === undefined || violation.harm !== "twice" || (onceBy !== undefined && onceBy !== "owner"))
-    return undefined;
+  const hasKey = onceBy !== undefined && onceBy !== "owner";
+  if (again === undefined || violation.harm !== "twice" || hasKey) return undefined;
   const setsState = (one: Statement): boolean =>
     isLasting(one) && /^update .*\bset .*(status|state)\w* ?=/.test(one.step.text);
   const update = first.find(setsState);

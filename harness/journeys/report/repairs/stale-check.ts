@@ -38,9 +38,8 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
 function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: boolean): StaleCheck {
   const { read, missed } = stale;
   const mayBeOwn = (one: Statement): boolean => isSameActor(one, read) || read.makers.length > 1;
-  const own = statements.filter(
-    (one) => isLasting(one) && mayBeOwn(one) && one.step.at > read.step.at && isAt(one, read.step.reads),
-  );
+  const followsRead = (one: Statement): boolean => one.step.at > read.step.at && isAt(one, read.step.reads);
+  const own = statements.filter((one) => isLasting(one) && mayBeOwn(one) && followsRead(one));
   const isWrong = (side: string): boolean => wrong.some((one) => one.side === side && isAt(missed, [one.change.place]));
   const isOfEffect = writesOnce(group).some(
     (change) => isAt(missed, [change.place]) && !isRecord(group, { change, side: "extra" }),
