@@ -16,7 +16,7 @@ import { growth, type Site, type Sums } from "./sums.ts";
 
 /** A job that a fault has met may wait for its lease. */
 const AFTER_FAULT_MS = 65_000;
-/** A search waits this long for late work before its overload. */
+/** A search waits this long for its sums to rest before its overload. */
 const BEFORE_OVERLOAD_MS = 10_000;
 const SHOWN_MAX = 4;
 
@@ -37,15 +37,25 @@ export interface Verdict {
   readonly notes: readonly string[];
 }
 
-/** Call it while no user is at work. Undefined: the service did not come to rest. */
+/**
+ * Call it while no user is at work. It leaves out the sums of jobs, whose queue may take long. Undefined: the others did not
+ * come to rest.
+ */
 export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promise<readonly SumFinding[] | undefined> {
-  const { isQuiet, found } = await settledSums(ready, counts, ready.plays.quietMs, BEFORE_OVERLOAD_MS);
+  const { late, quietMs } = ready.plays;
+  const sites = judgedSites(ready).filter(({ name }) => !late.has(name));
+  const { isQuiet, found } = await settledSums(ready, counts, sites, quietMs, BEFORE_OVERLOAD_MS);
   return isQuiet ? found.filter(({ harm, excuse }) => harm === "twice" && !excuse) : undefined;
 }
 
-async function settledSums(ready: ReadyJourneys, counts: Counts, quietMs: number, withinMs: number) {
+async function settledSums(
+  ready: ReadyJourneys,
+  counts: Counts,
+  sites: readonly Site[],
+  quietMs: number,
+  withinMs: number,
+) {
   const { reader, plays, journeys, stage } = ready;
-  const sites = judgedSites(ready);
   const end = await reader.settled(quietMs, withinMs, (name) => sites.some((site) => site.name === name));
   const counted = { ...counts, file: stage.target.file, journeys, sites, late: plays.late };
   const grown = growth(counts.before, end.sums);
@@ -57,7 +67,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   const { books, hasFaults, leftMs, earlier } = ended;
   const { file } = stage.target;
   const sites = judgedSites(ready);
-  const look = (quietMs: number) => settledSums(ready, ended, quietMs, leftMs());
+  const look = (quietMs: number) => settledSums(ready, ended, sites, quietMs, leftMs());
   let end = await look(plays.quietMs);
   const isCut = (file.work?.comesBackMs ?? 0) > leftMs();
   const patienceEnd =
@@ -200,8 +210,7 @@ function violationsOf(
     const [{ expected, actual }] = own;
     const { id, statement } = harm === "lost" ? acknowledgedEffectExists : atMostOneEffect;
     const more = own.length > SHOWN_MAX ? `; and ${counted(own.length - SHOWN_MAX, "other sum")}` : "";
-    const began = earlier?.length ? "It began before the overload. " : "No sum was too high before the overload. ";
-    const when = harm === "twice" && earlier !== undefined ? began : "";
+    const when = harm === "twice" ? beginningText(own, ready, earlier) : "";
     return {
       invariant: id,
       statement,
@@ -218,6 +227,14 @@ function violationsOf(
       page: null,
     };
   });
+}
+
+/** Empty: these sums were not read before an overload. */
+function beginningText(found: readonly SumFinding[], { plays }: ReadyJourneys, earlier: Ended["earlier"]): string {
+  const names = found.flatMap(({ site: { name } }) => (plays.late.has(name) ? [] : name));
+  if (earlier === undefined || names.length === 0) return "";
+  const hasBegun = earlier.some(({ site }) => names.includes(site.name));
+  return hasBegun ? "It began before the overload. " : "It showed only after the overload. ";
 }
 
 /** A sum names no request. The routes that move the most of the wrong sums are the suspects. */
