@@ -87,8 +87,9 @@ export class LoadWatch implements AsyncDisposable {
   async advance(time: Micros, isOver: boolean): Promise<boolean> {
     const { sent } = this.parts;
     if (this.#isBlind) {
+      const isLater = time > this.bookedUntil;
       this.bookedUntil = time;
-      return false;
+      return isLater;
     }
     // A pause between the two clocks would make every commit look later, and a setup's write like the operation's.
     this.#startMs = Math.max(...[1, 2, 3].map(() => Date.now() - this.#context.now() / 1000));
