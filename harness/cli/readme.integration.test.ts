@@ -1,8 +1,9 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { missingLines } from "../dev/docs/shown-lines.ts";
 import { PROJECT, runProcess } from "../dev/testing/command.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
@@ -16,8 +17,10 @@ const commands = [...pages.join("").matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMa
 const ZOO = "npx idemproof zoo --quick";
 /** Measures for a minute, and would disturb other tests. `bench.long.test.ts` runs a short bench. */
 const BENCH = "npx idemproof bench --threshold 'first-use.p50.difference < 15ms'";
+/** Ends with a failure, so it has a test of its own. */
+const DEMO = "npm run demo";
 /** Installation comes before the tests, and a test that runs all tests would never end. */
-const NOT_FROM_HERE = ["npm ci", "npm test", ZOO, BENCH];
+const NOT_FROM_HERE = ["npm ci", "npm test", DEMO, ZOO, BENCH];
 
 let server: Server;
 let directory = "";
@@ -77,9 +80,16 @@ describe("the commands of the README and the manual", () => {
     },
   );
 
-  test("are the two commands of the first screen, and the tests", () => {
-    expect(commands.slice(0, 2)).toEqual(["npm ci", "npm start"]);
-    expect(commands).toContain("npm test");
+  test("the demo prints the failure that the README shows, and fetches no Toxiproxy", async () => {
+    const [, shown = ""] = /^```text\n([\s\S]*?)^```/m.exec(pages[0] ?? "") ?? [];
+    const line = `${DEMO} -s -- --report-dir ${join(directory, "demo")}`;
+    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", line], {});
+    expect([code, missingLines(shown, stdout)], `${stdout}\n${stderr}`).toEqual([1, []]);
+    expect(await readdir(join(directory, "demo", "logs"))).not.toContainEqual(expect.stringContaining("toxiproxy"));
+  });
+
+  test("begin with those of the first screen", () => {
+    expect(commands.slice(0, 4)).toEqual(["npm ci", DEMO, "npm start", "npm test"]);
     expect(commands).toContain(ZOO);
     expect(commands).toContain(BENCH);
   });
