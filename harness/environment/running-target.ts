@@ -96,11 +96,18 @@ export interface RunningTarget {
 }
 
 interface LateLinks {
-  readonly fetching: Promise<unknown>;
-  /** How far the download or the build is. */
-  fetchState(): string;
+  readonly fetching: Fetching<unknown>;
   /** Resolves to the same target with its links, or with the reason why they are lacking. Call it once. */
   open(): Promise<RunningTarget>;
+}
+
+/** A download or a build of Toxiproxy. */
+export interface Fetching<Result> {
+  readonly ended: Promise<Result>;
+  /** How far it is. */
+  state(): string;
+  /** Says that the run waits for it. */
+  hurry(): void;
 }
 
 /** A target that Idemproof did not start. */

@@ -11,6 +11,8 @@ import type { Stage } from "./stage.ts";
 export const LINKED_STAGE: StageName = "faulty-1";
 
 const LOOK_EVERY_MS = 50;
+/** The other environments get this long to end their last scenarios, before a build may compete with them. */
+const LAST_SCENARIOS_MS = 10_000;
 
 export interface Turn {
   readonly stage: Stage;
@@ -57,11 +59,13 @@ export class FaultyQueue {
       isFetching = false;
     };
     // `open` throws the error.
-    lateLinks.fetching.then(stop, stop);
+    lateLinks.fetching.ended.then(stop, stop);
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, role);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
+    const hurryAt = performance.now() + LAST_SCENARIOS_MS;
     while (isFetching && !stage.signal.aborted) {
-      progress.waiting?.(`network faults wait for Toxiproxy: ${lateLinks.fetchState()}`);
+      progress.waiting?.(`network faults wait for Toxiproxy: ${lateLinks.fetching.state()}`);
+      if (performance.now() > hurryAt) lateLinks.fetching.hurry();
       await sleep(LOOK_EVERY_MS);
     }
     return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };

@@ -6,8 +6,9 @@ import { Failure } from "../../core/fail.ts";
 import type { LinkState } from "../../model/run/scenario.ts";
 import type { EnvironmentOptions } from "../environment-options.ts";
 import type { Reaper } from "../process/reaper.ts";
+import type { Fetching } from "../running-target.ts";
 import type { Toxiproxy } from "../toxiproxy/client.ts";
-import { startToxiproxy } from "../toxiproxy/toxiproxy.ts";
+import { startToxiproxy, type ToxiproxyOptions } from "../toxiproxy/toxiproxy.ts";
 import { Links } from "./links.ts";
 
 export interface Network {
@@ -17,9 +18,7 @@ export interface Network {
   /** Says how Toxiproxy ended, or null while it runs. */
   readonly ended: () => string | null;
   /** Toxiproxy is being downloaded or built. */
-  readonly fetching?: Promise<Found>;
-  /** How far that is. */
-  readonly fetchState?: () => string;
+  readonly fetching?: Fetching<Found>;
 }
 
 type Found = { readonly toxiproxy: Toxiproxy } | { readonly lacking: string };
@@ -33,11 +32,21 @@ export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promi
     let toxiproxy: Toxiproxy | null = null;
     const ended = (): string | null => toxiproxy?.ended() ?? null;
     let latest = "";
-    const fetching = find(reaper, options, (fetchState) => {
-      latest = fetchState;
-      resolve({ links: new Links(null), state: "there", ended, fetching, fetchState: () => latest });
+    let hurry = (): void => undefined;
+    const awaited = new Promise<void>((resolveAwaited) => {
+      hurry = resolveAwaited;
     });
-    fetching.then((found) => {
+    const onFetch = (state: string): void => {
+      latest = state;
+      resolve({
+        links: new Links(null),
+        state: "there",
+        ended,
+        fetching: { ended: finding, state: () => latest, hurry },
+      });
+    };
+    const finding = find(reaper, options, { onFetch, awaited });
+    finding.then((found) => {
       if ("lacking" in found) return resolve({ ...NO_NETWORK, state: found });
       toxiproxy = found.toxiproxy;
       resolve({ links: new Links(toxiproxy), state: "there", ended });
@@ -48,19 +57,23 @@ export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promi
 /** The network as it is once Toxiproxy has come, or has turned out to be lacking. */
 export async function completed({ fetching, ...network }: Network): Promise<Network> {
   if (fetching === undefined) return network;
-  const found = await fetching;
+  const found = await fetching.ended;
   if ("lacking" in found) return { ...NO_NETWORK, state: found };
   await network.links?.attach(found.toxiproxy);
   return network;
 }
 
 /** Without Toxiproxy a run still runs the scenarios that need no links. */
-async function find(reaper: Reaper, options: EnvironmentOptions, onFetch: (state: string) => void): Promise<Found> {
+async function find(
+  reaper: Reaper,
+  options: EnvironmentOptions,
+  fetch: Pick<ToxiproxyOptions, "onFetch" | "awaited">,
+): Promise<Found> {
   const { toxiproxy: backend, logs, over } = options;
   const signal = over === undefined ? options.signal : AbortSignal.any([options.signal, over]);
   const choice = backend?.kind === "url" ? backend.url : backend?.kind;
   try {
-    return { toxiproxy: await startToxiproxy(reaper, logs, { ...options, choice, signal, onFetch }) };
+    return { toxiproxy: await startToxiproxy(reaper, logs, { ...options, choice, signal, ...fetch }) };
   } catch (error) {
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
     return { lacking: error.message };

@@ -44,7 +44,7 @@ export function linkedDatabase(databases: readonly Database[]): Database | null 
 
 /** Adds the links from the client to each replica, and the state of every link. */
 export async function withLinks(running: RunningTarget, servers: Servers): Promise<RunningTarget> {
-  const { links, state, fetching, fetchState = () => "" } = servers.network;
+  const { links, state, fetching } = servers.network;
   // Toxiproxy passes TLS on unchanged, and the certificate of a replica does not name the address of a link.
   const isPlain = running.urls.every(({ protocol }) => protocol === "http:");
   const linked = {
@@ -59,7 +59,7 @@ export async function withLinks(running: RunningTarget, servers: Servers): Promi
   if (fetching !== undefined) {
     const open = async (): Promise<RunningTarget> =>
       withLinks(running, { ...servers, network: await completed(servers.network) });
-    return { ...linked, lateLinks: { fetching, fetchState, open } };
+    return { ...linked, lateLinks: { fetching, open } };
   }
   const clientLink = async (url: URL, replica: number): Promise<URL> => {
     const { host, port } = await links.toReplica(replica, webAddress(url.href));

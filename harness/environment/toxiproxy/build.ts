@@ -12,12 +12,21 @@ const PACKAGE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${TOXIPROXY_VERSION
 /** A build takes half a minute on two cores, and longer beside scenarios or over a slow line. */
 const BUILD_MS = 600_000;
 /** With an empty build cache. The number differs a little between versions of Go. */
-const PACKAGES_MAX = 300;
+const PACKAGES = 250;
 const TELL_EVERY_MS = 1_000;
 
 /** Returns the path of the server in the directory. */
 export async function build(directory: string, context: StartContext): Promise<string> {
-  const { reaper, logs, env, secrets, signal, onFetch } = context;
+  // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
+  // A priority cannot rise again, so the build starts anew once the run waits for it. Go keeps what it has compiled.
+  const isBuilt = await compile(directory, context, "lowest");
+  if (!isBuilt) await compile(directory, context, "usual");
+  return join(directory, "server");
+}
+
+/** False: it has given up a build with the lowest priority, because the run waits. */
+async function compile(directory: string, context: StartContext, priority: "lowest" | "usual"): Promise<boolean> {
+  const { reaper, logs, env, secrets, signal, onFetch, awaited } = context;
   // The reaper runs the build, and ends it with the run.
   const go = await reaper.start({
     file: "go",
@@ -29,21 +38,22 @@ export async function build(directory: string, context: StartContext): Promise<s
     secrets,
     stopSignal: "SIGTERM",
   });
-  // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
-  await giveLowestPriority(go.pid);
+  if (priority === "lowest") await giveLowestPriority(go.pid);
   const tell = async (): Promise<void> => {
     // With `-v`, Go prints the name of each package that it compiles. The log may not exist yet.
-    const packages = (await readFile(go.log, "utf8").catch(() => "")).match(/^\S+$/gm)?.length ?? 0;
-    onFetch?.(`building it with Go, once (${packages} of at most ${PACKAGES_MAX} packages)`);
+    const packages = new Set((await readFile(go.log, "utf8").catch(() => "")).match(/^\S+$/gm)).size;
+    onFetch?.(`building it with Go, once (${packages} of about ${PACKAGES} packages)`);
   };
   await tell();
   const timer = setInterval(tell, TELL_EVERY_MS);
   try {
-    const exit = await withTimeLimit(unlessAborted(signal, go.exited), BUILD_MS);
+    const hurried = priority === "lowest" && awaited ? [awaited.then(() => "awaited" as const)] : [];
+    const exit = await withTimeLimit(unlessAborted(signal, Promise.race([go.exited, ...hurried])), BUILD_MS);
+    if (exit === "awaited") return false;
     if (exit === null) throw new Error(`the build took longer than ${BUILD_MS / 1_000} s`);
     if (exit.signal !== null) throw new Error(`the build ended with ${exit.signal}`);
     if (exit.code !== 0) throw new Error(`the build failed; its last lines:\n${await lastLines(go.log)}`);
-    return join(directory, "server");
+    return true;
   } finally {
     clearInterval(timer);
     await go.signal("SIGKILL");

@@ -20,6 +20,7 @@ export interface StartContext {
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
   readonly onFetch?: ((state: string) => void) | undefined;
+  readonly awaited?: Promise<void> | undefined;
 }
 
 export interface Launch {

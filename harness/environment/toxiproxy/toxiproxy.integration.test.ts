@@ -122,13 +122,24 @@ test("a server that only reports that its port is taken is started again on anot
   await vi.waitUntil(() => !isAlive(first), { timeout: GONE_WITHIN_MS });
 });
 
+test("a build says how far it is, and starts anew at the usual priority once the run waits for it", async () => {
+  const machine = await Machine.create();
+  const starving = '[ -e "$HOME/tried" ] || { : > "$HOME/tried"; echo net/http >&2; exec /bin/sleep 1000; }';
+  await machine.install("go", GO(starving));
+  const states: string[] = [];
+  const awaited = vi.waitFor(() => expect(states.at(-1)).toMatch(/\(1 of about \d+ packages/), 20_000);
+  const options = { ...OPTIONS, onStep: () => undefined, onFetch: (state: string) => states.push(state), awaited };
+  const started = await startToxiproxy(reaper, machine.logs, options, machine);
+  expect(started.origin).toBe("built");
+});
+
 test("without a release, the server is built with Go once, and the progress line says so", async () => {
   const machine = await Machine.create();
   await machine.install("go", GO('echo "$@" > "$HOME/asked"'));
   expect((await machine.start()).origin).toBe("built");
   expect(machine.steps).toEqual([DOWNLOADING, BUILDING]);
   expect(await readFile(join(machine.env["HOME"] ?? "", "asked"), "utf8")).toBe(
-    "install github.com/Shopify/toxiproxy/v2/cmd/server@v2.12.0\n",
+    "install -v github.com/Shopify/toxiproxy/v2/cmd/server@v2.12.0\n",
   );
   expect((await machine.start()).origin).toBe("cached");
   expect(machine.steps).toHaveLength(2);

@@ -24,6 +24,8 @@ export interface ToxiproxyOptions extends ServerOptions {
   readonly onStep: (step: string) => void;
   /** Called when the machine has no server, so that getting one will take a while. Called again as that goes on. */
   readonly onFetch?: (state: string) => void;
+  /** Resolves when the run has nothing left to do without the server. */
+  readonly awaited?: Promise<void>;
 }
 
 /** Where to look for a server. Tests replace both. */
@@ -39,10 +41,10 @@ export async function startToxiproxy(
   options: ToxiproxyOptions,
   surroundings: Surroundings = { env: ownEnvironment(), releases: RELEASES },
 ): Promise<Toxiproxy> {
-  const { secrets, signal, onStep, onFetch } = options;
+  const { secrets, signal, onStep, onFetch, awaited } = options;
   const { env, releases } = surroundings;
   await mkdir(logs, { recursive: true });
-  const context: StartContext = { reaper, logs, env, secrets, signal, onStep, onFetch };
+  const context: StartContext = { reaper, logs, env, secrets, signal, onStep, onFetch, awaited };
   const url = env[RELEASES_VARIABLE]?.replace(/\/+$/, "") || releases.url;
   return linksOf(await serverFor(options.choice, context, { ...releases, url }));
 }
