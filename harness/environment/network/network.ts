@@ -76,6 +76,7 @@ async function find(
     return { toxiproxy: await startToxiproxy(reaper, logs, { ...options, choice, signal, ...fetch }) };
   } catch (error) {
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
-    return { lacking: error.message };
+    // A report has one line for a reason.
+    return { lacking: error.message.replace(/\n\s*/g, " ") };
   }
 }
