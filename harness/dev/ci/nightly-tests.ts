@@ -92,6 +92,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "the suite runs again only when",
     "still gives its requests",
     "a suite on another database",
+    "that a command is a suite",
   ],
   "harness/journeys/true-pass.integration": [
     ["named as logs,", "named as logs beside", "named as records of keys", "named without a meaning"],

@@ -1,6 +1,5 @@
 /** Answers the hooks. It reads the rows around a request, and keeps those requests that write something new. */
 import { messageOf } from "../../../core/fail.ts";
-import { grouped } from "../../../core/grouped.ts";
 import { SerialQueue } from "../../../environment/serial-queue.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { bodyTextOf, exactRequest } from "../exact-request.ts";
@@ -9,15 +8,13 @@ import type { RowSource, SuiteDatabase } from "./database/suite-database.ts";
 import { changedTables, completed, type RowTexts, readRowTexts } from "./database/test-rows.ts";
 import type { Harvest, SuiteRequest } from "./harvest.ts";
 import type { AfterMessage, BeforeMessage, HookMessage, SentRequest } from "./hooks/hook-message.ts";
+import { bestOf, chosenWays, mocksOf, READS, REQUESTS_OF_A_WAY, usualTablesIn } from "./ways.ts";
 
 /**
  * Each look at the rows slows the suite, so a path gets only so many: in all, for a GET that has not written yet, and
  * with a write that is no better than an earlier one. They are counts and not times, so that each run keeps the same requests.
  */
 const LOOKS = { most: 60, ofReads: 5, useless: 10 };
-/** A request that the real service refuses may have a sibling that it accepts. */
-const REQUESTS_OF_A_WAY = 3;
-const READS = /^(GET|HEAD|OPTIONS)$/;
 /** Of the routes that the tests reach, only these statuses show that the application has none. */
 const NO_ROUTE = [404, 405];
 
@@ -44,21 +41,25 @@ export class Collector {
   readonly #begun = new Map<string, Begun>();
   /** By the line of a request, without its ids. */
   readonly #looks = new Map<string, { all: number; useless: number; hasWritten: boolean }>();
-  readonly #ways = new Map<string, SuiteRequest[]>();
+  readonly #ways = new Map<string, readonly SuiteRequest[]>();
   readonly #gaps = new Map<string, string>();
 
   constructor(database: SuiteDatabase) {
     this.#database = database;
   }
 
-  get harvest(): Pick<Harvest, "ways" | "gaps"> {
-    const byRoute = grouped(
-      [...this.#ways].sort(byName).map(([, way]) => way),
-      ([first]) => first?.route,
+  get harvest(): Pick<Harvest, "ways" | "gaps" | "notes"> {
+    const kept = this.#kept;
+    // Where every page writes, the write of a GET says nothing.
+    const isQuiet = usualTablesIn(kept).length === 0;
+    const gaps = [...this.#gaps].filter(
+      ([route]) => kept.every((one) => one.route !== route) && (isQuiet || !isRead(route)),
     );
-    // A request that wrote nothing is tried only if no other did, because a mock may have taken its work.
-    const ways = [...byRoute.values()].flatMap((all) => all.filter(([one]) => one?.changed.length || all.length === 1));
-    return { ways, gaps: Object.fromEntries([...this.#gaps].filter(([route]) => !byRoute.has(route)).sort(byName)) };
+    return { ...chosenWays(kept), gaps: Object.fromEntries(gaps.sort()) };
+  }
+
+  get #kept(): readonly SuiteRequest[] {
+    return [...this.#ways.values()].flat();
   }
 
   readonly take = (message: HookMessage): Promise<void> =>
@@ -132,21 +133,15 @@ export class Collector {
     const worst = way[REQUESTS_OF_A_WAY - 1];
     if (worst !== undefined && mocksOf(worst) <= mocksOf(sent)) return false;
     const request = { ...sent, route, changed, atMs: look.atMs, rows: await completed(look.texts, source) };
-    const best = [...way, request].sort((one, other) => mocksOf(one) - mocksOf(other));
-    this.#ways.set(name, best.slice(0, REQUESTS_OF_A_WAY));
+    this.#ways.set(name, bestOf([...way, request]));
     return true;
   }
 }
 
-function mocksOf({ replaced = [] }: Pick<SuiteRequest, "replaced">): number {
-  return replaced.length;
+function isRead(route: string): boolean {
+  return READS.test(route.replace(/ .*/s, ""));
 }
 
 function unread(cause: string): string {
   return `the rows of its test could not be read (${cause})`;
-}
-
-/** Tests may run in any order, and the names of the routes must not depend on it. */
-function byName([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number {
-  return one < other ? -1 : 1;
 }

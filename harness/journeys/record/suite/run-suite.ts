@@ -75,18 +75,19 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
     (count) => tell(`running the suite ${name}: ${count}`),
   );
   const hooked = await run(hooks.hooked(suite)).finally(() => counting[Symbol.dispose]());
-  const { ways, gaps } = collector.harvest;
-  if (ways.every(([first]) => first?.changed.length === 0)) throw await failureOf(subject, hooked, collector, target);
+  const { ways, gaps, notes } = collector.harvest;
+  if (ways.flat().every(({ changed }) => changed.length === 0))
+    throw await failureOf(subject, hooked, collector, target);
   const found = { ways, gaps, schema, requests: collector.count };
-  if (hooked.hasPassed) return { ...found, notes: [] };
-  if (hooked.isHanging) return { ...found, notes: [`the suite ${name} ${hooked.end}`] };
+  if (hooked.hasPassed) return { ...found, notes };
+  if (hooked.isHanging) return { ...found, notes: [...notes, `the suite ${name} ${hooked.end}`] };
   tell(`the suite ${name} fails, so it runs once more without the hook`);
   const plain = await run(suite);
   const isSame = plain.end === hooked.end;
   const note = isSame
     ? `the suite ${name} ${hooked.end}, also without the hook. Routes that only its failing tests reach may be missing`
     : `the hook may change the results of the suite ${name}: with it, it ${hooked.end}. Without it, it ${plain.end}`;
-  return { ...found, notes: [note] };
+  return { ...found, notes: [...notes, note] };
 }
 
 async function runCommand(

@@ -38,6 +38,8 @@ export function build({ inTransaction, key, hasRefunds }) {
   return app;
 }`;
 
+const GIFTS = `app.post("/gifts", () => inTransaction((db) => db.query("insert into coupons values ('gift') on conflict do nothing").then(() => ({}))));`;
+
 const SERVER = `import { build, pg, SCHEMA } from "./app.mjs";
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on("error", () => {});
 await pool.query(SCHEMA);
@@ -104,7 +106,7 @@ async function run(directory: string, ...flags: string[]) {
   const routes = Object.fromEntries(
     (report.routes ?? []).map(({ route, result, reason }) => [route, { result, reason }]),
   );
-  return { code, output: stdout + stderr, routes, hasRunSuite: stderr.includes("running the suite tests, because") };
+  return { code, output: stdout + stderr, routes, hasRunSuite: stderr.includes("no saved requests fit") };
 }
 
 test("a race fails on the rows of a test, and the suite reaches nothing of the user's", async () => {
@@ -172,6 +174,25 @@ test("a suite on another database gets a clear message", async () => {
   expect(code, output).toBe(3);
   expect(output).toContain("wrote nothing to the run's PostgreSQL. It seems to use another database");
 });
+
+test("init finds out that a command is a suite, and a smoke test can stand beside it", async () => {
+  const directory = await project("for update", suiteOf(), { smoke: { command: "node smoke.mjs" } });
+  await writeFile(
+    join(directory, "smoke.mjs"),
+    'await fetch(process.env.IDEMPROOF_URL + "/gifts", { method: "POST" });',
+  );
+  await writeFile(join(directory, "app.mjs"), APP.replace('app.delete("/credits", async () => ({}));', GIFTS));
+  const args = ["init", "target.yaml", "--yes", "--record-command", "node tests/api.mjs"];
+  const init = await idemproof(args, { directory, env: { IDEMPROOF_SUITE_KEY: "of-this-test" } });
+  expect(init.code, init.stdout + init.stderr).toBe(0);
+  expect(await readFile(join(directory, "target.yaml"), "utf8")).toMatch(/suite"?: "?node tests\/api.mjs/);
+  const { output, routes, hasRunSuite } = await run(directory);
+  expect([routes["POST /gifts"]?.result, routes["POST /coupons/:id/use"]?.result, hasRunSuite], output).toEqual([
+    "pass",
+    "pass",
+    false,
+  ]);
+}, 300_000);
 
 test.each(["load", "bench"])("%s says that it needs a smoke test", async (command) => {
   const { code, stderr } = await idemproof([command, "target.yaml"], { directory: await project(" ") });

@@ -7,6 +7,8 @@ import { BodyReader, type Message, MessageReader, message } from "../../../../st
 
 /** The codes of the requests for TLS and for GSSAPI encryption. */
 const ENCRYPTION = [80_877_103, 80_877_104];
+/** In a row, after the number of its columns and the length of the first one. */
+const VALUE_AT = 6;
 const WRITE_TAG = /^(INSERT|UPDATE|DELETE|MERGE) .*[1-9]\d*$/;
 /** They end with the savepoint or the statement. */
 const SETTINGS = `set local role none; set local lock_timeout = 1000; set local statement_timeout = 5000;
@@ -30,6 +32,10 @@ export class TappedSession {
   writes = 0;
   readonly #client: Socket;
   readonly #server: Socket;
+  readonly #prepare: (database: string) => Promise<void>;
+  readonly #ofClient = new MessageReader(false);
+  readonly #ofServer = new MessageReader(true);
+  #hasBegun = false;
   /** As in ReadyForQuery: idle, in a transaction, or in a failed one. */
   #status = "I";
   /** How many ReadyForQuery messages the client waits for. */
@@ -42,25 +48,10 @@ export class TappedSession {
   constructor(client: Socket, server: URL, prepare: (database: string) => Promise<void>) {
     this.#client = client;
     this.#server = connect({ host: server.hostname, port: Number(server.port), noDelay: true });
-    const [ofClient, ofServer] = [new MessageReader(false), new MessageReader(true)];
-    const relay = (from: Socket, to: Socket, reader: MessageReader, take: (one: Message) => void) =>
-      from
-        .on("error", () => undefined)
-        .on("close", () => to.end())
-        .on("data", (bytes: Buffer) => {
-          to.cork();
-          try {
-            for (const one of reader.read(bytes)) take(one);
-          } catch {
-            // It does not speak the protocol, and the server would end it too.
-            this.destroy();
-          }
-          to.uncork();
-        });
-    relay(client, this.#server, ofClient, (one) =>
-      one.type ? this.#ofClient(one) : this.#begin(one, ofClient, prepare),
-    );
-    relay(this.#server, client, ofServer, (one) => this.#ofServer(one)).on("close", () => this.#own?.end());
+    this.#prepare = prepare;
+    this.#listen(client, this.#server, (bytes) => this.#fromClient(bytes));
+    this.#listen(this.#server, client, (bytes) => this.#fromServer(bytes));
+    this.#server.on("close", () => this.#own?.end());
   }
 
   get isOpen(): boolean {
@@ -97,38 +88,61 @@ export class TappedSession {
     this.#server.destroy();
   }
 
-  #begin(first: Message, reader: MessageReader, prepare: (database: string) => Promise<void>): void {
+  #listen(from: Socket, to: Socket, take: (bytes: Buffer) => void): void {
+    from.on("error", () => undefined).on("close", () => to.end());
+    from.on("data", (bytes: Buffer) => {
+      try {
+        take(bytes);
+      } catch {
+        // It does not speak the protocol, and the server would end it too.
+        this.destroy();
+      }
+    });
+  }
+
+  /** The bytes go on before they are read, because every statement of the suite waits here. */
+  #fromClient(bytes: Buffer): void {
+    if (this.#hasBegun) this.#server.write(bytes);
+    for (const one of this.#ofClient.read(bytes)) {
+      if (one.type === "") return void this.#begin(one);
+      if ("QSF".includes(one.type)) this.#due += 1;
+      if ("QSFPBED".includes(one.type)) this.#isInBatch = "PBED".includes(one.type);
+      this.#hasSaidGoodbye = one.type === "X";
+      this.activeAt = performance.now();
+    }
+  }
+
+  #begin(first: Message): void {
     const body = new BodyReader(first);
     if (ENCRYPTION.includes(body.int32())) return void this.#client.write("N");
     const parameters = new Map<string, string>();
     for (let name = body.text(); name !== ""; name = body.text()) parameters.set(name, body.text());
     this.database = parameters.get("database") ?? parameters.get("user") ?? "";
     this.process = parameters.get("application_name") ?? "";
-    reader.beginTyped();
-    void prepare(this.database).then(() => this.#server.write(first.bytes));
+    this.#ofClient.beginTyped();
+    this.#hasBegun = true;
+    void this.#prepare(this.database).then(() => this.#server.write(first.bytes));
   }
 
-  #ofClient({ type, bytes }: Message): void {
-    if ("QSF".includes(type)) this.#due += 1;
-    if ("QSFPBED".includes(type)) this.#isInBatch = "PBED".includes(type);
-    this.#hasSaidGoodbye = type === "X";
-    this.activeAt = performance.now();
-    this.#server.write(bytes);
-  }
-
-  #ofServer(one: Message): void {
-    const own = this.#own;
-    const body = new BodyReader(one);
-    // A notification is meant for the test.
-    if (own === undefined || one.type === "A") {
-      if (one.type === "Z") [this.#status, this.#due] = [body.byte(), this.#due - 1];
-      if (one.type === "C" && WRITE_TAG.test(body.text())) this.writes += 1;
-      this.#client.write(one.bytes);
-    } else if (one.type === "D") own.value = body.rest().subarray(6).toString();
-    else if (one.type === "E") own.error ??= /\0M([^\0]*)/.exec(body.rest().toString())?.[1] ?? "an error";
-    else if (one.type === "Z" && --own.left === 0) {
-      this.#own = undefined;
-      own.end();
+  #fromServer(bytes: Buffer): void {
+    const isPassed = this.#own === undefined;
+    if (isPassed) this.#client.write(bytes);
+    for (const one of this.#ofServer.read(bytes)) {
+      // A notification is meant for the test.
+      if (this.#own !== undefined && one.type !== "A") this.#takeOwn(one, this.#own);
+      else if (!isPassed) this.#client.write(one.bytes);
+      else if (one.type === "Z") [this.#status, this.#due] = [new BodyReader(one).byte(), this.#due - 1];
+      else if (one.type === "C" && WRITE_TAG.test(new BodyReader(one).text())) this.writes += 1;
     }
+  }
+
+  #takeOwn(one: Message, own: OwnQuery): void {
+    const body = new BodyReader(one).rest();
+    if (one.type === "D") own.value = body.subarray(VALUE_AT).toString();
+    if (one.type === "E") own.error ??= /\0M([^\0]*)/.exec(body.toString())?.[1] ?? "an error";
+    if (one.type === "Z") own.left -= 1;
+    if (own.left > 0) return;
+    this.#own = undefined;
+    own.end();
   }
 }

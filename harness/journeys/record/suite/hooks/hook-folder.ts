@@ -2,6 +2,7 @@
 import { type FSWatcher, readdirSync, readFileSync, rmSync, watch } from "node:fs";
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { orElse } from "../../../../core/or-else.ts";
 import { shellWord } from "../../../../core/shell-word.ts";
 import type { HookMessage } from "./hook-message.ts";
 import { PYTHON_HOOK } from "./python-hook.ts";
@@ -55,7 +56,8 @@ export class HookFolder implements Disposable {
   }
 
   #look(): void {
-    for (const name of readdirSync(this.#messages)) {
+    // A suite may have emptied its temporary folders.
+    for (const name of orElse(() => readdirSync(this.#messages), [])) {
       if (!name.endsWith(".json") || this.#taken.has(name)) continue;
       this.#taken.add(name);
       const file = join(this.#messages, name);

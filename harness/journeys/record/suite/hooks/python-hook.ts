@@ -47,7 +47,8 @@ class Request:
         self.origin = dict(process=PROCESS, id=next(ids))
         self.line = dict(method=method, path=path + ("?" + query if query else ""))
         self.headers, self.body, self.params, self.rows = headers, body, [], {}
-        self.replaced = ["mocks %s.%s" % (name_of(one.target), one.attribute) for one in mocks if hasattr(one, "target")]
+        self.replaced = ["mocks %s.%s" % (name_of(one.target), one.attribute) for one in mocks
+                         if hasattr(one, "target") and one.attribute != "ensure_connection"]  # Django mocks that in each test.
         with contextlib.suppress(Exception):
             tell(dict(self.origin, step="before", **self.line))
 
