@@ -149,7 +149,9 @@ async function outcomeOf(
     const reportDir = join(".idemproof", "again");
     await using _ = await ReportDirectory.claim(reportDir);
     const repeats = await repeatsOf(replay, { ...options, times, reportDir, endsAtFailure: true }, signal);
-    const evidence = `${replay.report.target}, ${violation}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
+    // The headline of a journey names its route, and its id says nothing more.
+    const id = violation.startsWith("ends-as-clean-sequence.") ? "" : `, ${violation}`;
+    const evidence = `${replay.report.target}${id}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
     const result = resultOf(repeats);
     const doubt = result === "inconclusive" ? repeats.find((one) => one.result === "inconclusive") : undefined;
     if (replay.violation.route && doubt) return { result, because: `${evidence}: ${doubt.because}` };

@@ -12,7 +12,7 @@ const PACKAGE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${TOXIPROXY_VERSION
 /** A build takes half a minute on two cores, and longer beside scenarios or over a slow line. */
 const BUILD_MS = 600_000;
 /** With an empty build cache. The number differs a little between versions of Go. */
-const PACKAGES = 250;
+const PACKAGES = 270;
 const TELL_EVERY_MS = 1_000;
 
 /** Returns the path of the server in the directory. */

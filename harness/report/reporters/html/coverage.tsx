@@ -8,7 +8,7 @@ import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { skipCountLines } from "../gaps/skip-counts.ts";
 import { partsLines } from "../parts-text.ts";
-import { remarksOf, remarkText } from "../remarks.ts";
+import { type Remark, remarksOf, remarkText } from "../remarks.ts";
 
 /** `gaps`: further ones, which come first. */
 export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonly string[] }): VNode {
@@ -37,10 +37,14 @@ export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonl
   );
 }
 
-export function Remarks({ report }: { report: Report }): VNode | null {
-  return (
-    <Facts facts={[...partsLines(report).map(sentence), ...knownLines(report), ...remarksOf(report).map(remarkText)]} />
-  );
+/** `isGapShown`: the page has already said what was left out. */
+export function Remarks({ report, isGapShown }: { report: Report; isGapShown?: boolean }): VNode | null {
+  const remarks = remarksOf(report).filter((one) => !(isGapShown && isGap(one)));
+  return <Facts facts={[...partsLines(report).map(sentence), ...knownLines(report), ...remarks.map(remarkText)]} />;
+}
+
+export function isGap({ kind }: Remark): boolean {
+  return kind === "partial" || kind === "unwatched";
 }
 
 export function Facts({ facts }: { facts: readonly string[] }): VNode | null {

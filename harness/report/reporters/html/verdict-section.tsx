@@ -29,7 +29,7 @@ export function VerdictSection({ report }: { report: Report }): VNode {
       <Questions report={report} />
       <Tested report={report} />
       <Routes report={report} isGapShown />
-      <Remarks report={report} />
+      <Remarks report={report} isGapShown />
     </section>
   );
 }

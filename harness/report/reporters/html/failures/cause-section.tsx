@@ -64,7 +64,9 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
       </div>
       <p class="rest">
         <span>
-          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}${cause.scenarios.length > 1 ? ", such as" : ":"} ${lead.scenario}.`}
+          {lead.route
+            ? `Seen in ${counted(1 + cause.others.length, "trial")}${standingText(cause)}.`
+            : `Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}${cause.scenarios.length > 1 ? ", such as" : ":"} ${lead.scenario}.`}
           {report.causes?.length === 1 && " Nothing else failed."}
         </span>
         {next !== null && (
