@@ -6,15 +6,16 @@ import type { Load } from "./schedule.ts";
 import type { Threshold } from "./threshold.ts";
 
 export interface BenchOptions {
-  readonly load: Load;
+  /** Without a rate or a duration, the bench chooses one. */
+  readonly load: Pick<Load, "pace" | "seed"> & { readonly rate: number | null; readonly durationMs: number | null };
   /** The number of keys and their retention, for which storage is projected. */
   readonly volume: Volume;
   /** How many records expire while the cleanup is measured. Null: it is not measured. */
   readonly expired: number | null;
   readonly choices: Choices;
   readonly thresholds: readonly Threshold[];
-  /** How late one start in a hundred may be. Beyond it, the bench measures its own generator. */
-  readonly lateMicrosMax: number;
+  /** How late one start in a hundred may be. Null: that depends on the figures. */
+  readonly lateMicrosMax: number | null;
   readonly backends?: Partial<Backends>;
   readonly timeoutMs: number;
   readonly directory: string;

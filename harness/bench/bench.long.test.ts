@@ -11,6 +11,7 @@ import { invariants } from "../judge/invariants/list.ts";
 import type { Target } from "../model/target/target.ts";
 import { readTarget } from "../target-file/target-file.ts";
 import { bench } from "./bench.ts";
+import type { BenchOptions } from "./bench-options.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import { benchMarkdown } from "./report/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "./report/bench-plots.ts";
@@ -29,7 +30,11 @@ const LOAD: Load = { rate: 150, durationMs: 1_200, pace: "exponential", seed: 11
 /** The machine may be busy with other work. Only the test of lateness is about lateness. */
 const ANY_LATENESS = 600_000_000;
 
-async function benchOf(targets: readonly Target[], load: Partial<Load> = {}, lateMicrosMax = ANY_LATENESS) {
+async function benchOf(
+  targets: readonly Target[],
+  load: Partial<BenchOptions["load"]> = {},
+  lateMicrosMax = ANY_LATENESS,
+) {
   return bench(targets, invariants, {
     load: { ...LOAD, ...load },
     volume: { perDay: 1_000_000, retentionDays: 1, isAssumed: true },
@@ -77,6 +82,17 @@ test("every class is measured, every request is judged, and the report matches i
   expect(report.targets[0]?.costsNote).toContain("${postgres}");
   expect(report.targets[0]?.storageNote).toBe("storage was not measured: tested names no key records (records)");
   expect(benchSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
+});
+
+test("without a rate and a duration, the capacity is measured with and without keys", async () => {
+  await using server = await BenchServer.start({ slowMs: 3_000 });
+  const report = await benchOf([server.target], { rate: null, durationMs: null });
+  const { verdict, capacity, timeline = [] } = report.targets[0] ?? {};
+  expect(verdict).toBe("pass");
+  expect(capacity?.withoutKeys).toBeGreaterThan(0);
+  expect(report.load.rate).toBeLessThanOrEqual(Math.ceil((capacity?.withKeys ?? 0) / 5));
+  // The pauses between rounds are not in the charts.
+  expect(timeline.filter(({ offered }) => offered === 0)).toEqual([]);
 });
 
 test("a bench fails if one operation in twenty is lost, however fast the service was", async () => {
@@ -273,6 +289,28 @@ describe("the command", () => {
     const ofLoad = /did not keep up|\d+ of \d+ conflict requests got an unexpected response/;
     expect(report.reasons.filter((reason) => !ofLoad.test(reason))).toEqual([]);
     expect(ran.code).toBe(report.result === "pass" ? 0 : 3);
+  });
+
+  test("finds the same statements and commits without the baseline as with it", async () => {
+    const report = benchSchema.parse(JSON.parse(await readFile(join(folder, "reference", "bench.json"), "utf8")));
+    expect(classIn(report, "first-use").costs).toMatchObject({
+      statements: 3 + 2,
+      "round-trips": 3 + 2,
+      commits: 1 + 1,
+    });
+    expect(report.targets[0]?.price).toMatchObject({
+      places: ["idempotency_keys"],
+      key: { statements: 2, roundTrips: 2, commits: 1 },
+      rest: { statements: 3, roundTrips: 3, commits: 1 },
+    });
+  });
+
+  test("measures an operation with a setup", { timeout: 240_000 }, async () => {
+    const args = ["--operation", "capture", "--rate", "40", "--duration", "1", "--report-dir", join(folder, "setup")];
+    const { stdout, stderr } = await idemproof(["bench", ...args, ...ANY, "--json"]);
+    const report = benchSchema.parse(JSON.parse(stdout || expect.fail(stderr)));
+    expect(report.targets[0]).toMatchObject({ verdict: "pass", booksNote: null, price: { key: { statements: 2 } } });
+    expect(classIn(report, "first-use")).toMatchObject({ samples: 20, strayed: 0 });
   });
 
   test("writes its history, its figures, and its plots", async () => {

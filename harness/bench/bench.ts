@@ -2,8 +2,8 @@
  * A bench, from its targets to its report:
  *
  * 1. start the environment of each target
- * 2. measure exact costs and storage, with single requests
- * 3. send the scheduled load to all targets at the same time
+ * 2. measure exact costs, the price of a key, and storage, with single requests
+ * 3. measure the capacity, and send the load to all targets at the same time
  * 4. measure the cleanup of each target, if asked for
  * 5. read the ground truth, and stop everything
  * 6. judge the recorded histories, and make the report
@@ -17,18 +17,18 @@ import { judge } from "../judge/judge.ts";
 import { Sender } from "../load/sender/sender.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
-import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { finishedReport, judgedBy, type MeasuredTarget } from "./finished-report.ts";
-import { type Generated, generate } from "./generator.ts";
+import { generate } from "./generator.ts";
 import { withKeyHolders } from "./key-holders.ts";
 import { measuredOperationOf } from "./measured-operation.ts";
 import type { BenchReport } from "./report/bench-report.ts";
-import { blocksIn, type ScheduledRequest, scheduleOf } from "./schedule.ts";
+import { classesOf, type Loaded, type SendRound, underLoad } from "./rounds.ts";
+import { scheduleOf } from "./schedule.ts";
 import { TargetBench } from "./target-bench.ts";
 
 const PROGRESS_MS = 2_000;
@@ -42,10 +42,14 @@ export async function bench(
   const { signal } = options;
   const operations = targets.map((target) => measuredOperationOf(target, options.choices));
   checkNames(targets);
-  const schedule = scheduleOf(
-    operations.flatMap(({ classes }, target) => classes.map((name) => ({ target, class: name }))),
-    options.load,
-  );
+  const { rate, durationMs: givenMs } = options.load;
+  // Too few requests are a mistake that needs no started target.
+  if (rate !== null && givenMs !== null)
+    scheduleOf(classesOf(operations.map((operation) => ({ operation }))), {
+      ...options.load,
+      rate,
+      durationMs: givenMs,
+    });
   const startedAt = new Date();
   const began = performance.now();
   const now = (): number => Math.round((performance.now() - began) * 1000);
@@ -56,15 +60,18 @@ export async function bench(
       benches.push(await TargetBench.open(operation, operations.length > 1, now, options));
     }
     for (const one of benches) {
-      await unlessOverdue(one.prepare(options), signal);
+      await unlessOverdue(one.measureSingles(options), signal);
       signal.throwIfAborted();
     }
-    loaded = await underLoad(benches, schedule, options);
+    loaded = await underLoad(benches, senderTo(benches, options), options);
     // One after another, because a cleanup slows down every database on this machine.
-    if (loaded.lost === null) for (const one of benches) await unlessOverdue(one.measureCleanup(options), signal);
+    for (const one of lossIn(benches) === null && !signal.aborted ? benches : []) {
+      await unlessOverdue(one.measureFoundRecords(), signal);
+      await unlessOverdue(one.measureCleanup(loaded.load, options), signal);
+    }
     options.progress.step("waiting until the service stops writing");
     for (const { stage } of benches) await unlessOverdue(readGroundTruth(stage), signal);
-    const lost = loaded.lost ?? lossIn(benches);
+    const lost = lossIn(benches);
     const ending: Ending = lost === null ? "done" : "target-lost";
     for (const one of benches) one.end(signal.aborted ? "interrupted" : ending, lost);
   } catch (error) {
@@ -77,18 +84,16 @@ export async function bench(
   }
   options.progress.step("judging");
   const measured: MeasuredTarget[] = [];
-  for (const [index, { operation, loadTarget, exactCosts, storage, cleanup, history }] of benches.entries()) {
+  for (const { operation, measurements, exactCosts, priced, storage, cleanup, history } of benches) {
     const shown = (doing: string) => (share: number) =>
       options.progress.computing?.(`${doing} the history of ${operation.target.file.name}`, share);
     const recorded = await readHistory(join(options.directory, history), shown("reading"));
     const judgement = judge(recorded, invariants, shown("judging"));
-    const { measurements } = loadTarget;
-    const planned = loaded.planned[index] ?? [];
     const judged = { ...judgedBy(judgement, operation), history, check: options.checkCommand(history) };
-    measured.push({ operation, planned, measurements, exactCosts, storage, cleanup, judged });
+    measured.push({ operation, measurements, exactCosts, priced, storage, cleanup, judged });
   }
   const durationMs = Math.round(now() / 1000);
-  return finishedReport(measured, loaded.generated, blocksIn(schedule), { ...options, startedAt, durationMs });
+  return finishedReport([{ ...loaded, targets: measured }], { ...options, startedAt, durationMs });
 }
 
 export function checkNames(targets: readonly Target[]): void {
@@ -108,43 +113,37 @@ function lossIn(benches: readonly TargetBench[]): string | null {
   return null;
 }
 
-interface Loaded {
-  readonly generated: Generated;
-  /** For each target, when its measured requests were planned to start. */
-  readonly planned: readonly (readonly Micros[])[];
-  /** Describes the process that ended during the load. The load stops then, and its measurements are kept. */
-  readonly lost: string | null;
-}
-
-async function underLoad(
-  benches: readonly TargetBench[],
-  schedule: readonly ScheduledRequest[],
-  { load, signal, progress, timeoutMs }: BenchOptions,
-): Promise<Loaded> {
+/** A round stops when a process ends, and its measurements are kept. */
+function senderTo(benches: readonly TargetBench[], { signal, progress, timeoutMs }: BenchOptions): SendRound {
   const slowMs = benches.map(({ operation }) => (operation.classes.includes("conflict") ? operation.slowMs : null));
-  const starts = withKeyHolders(schedule, slowMs);
-  const lastMs = (starts.at(-1)?.at ?? 0) / 1000;
-  let shownAtMs = -PROGRESS_MS;
-  const loss = new AbortController();
-  let lost: string | null = null;
-  const onStart = (index: number): void => {
-    const atMs = (starts[index]?.at ?? 0) / 1000;
-    if (atMs - shownAtMs < PROGRESS_MS) return;
-    shownAtMs = atMs;
-    lost = lossIn(benches);
-    if (lost !== null) loss.abort();
-    const secondsLeft = Math.ceil((lastMs - atMs) / 1000);
-    progress.scenario(index + 1, starts.length, `requests at ${load.rate} a second, ${secondsLeft} s left`);
+  let round = 0;
+  return async (schedule, load) => {
+    const starts = withKeyHolders(schedule, slowMs, round++);
+    for (const [index, { loadTarget }] of benches.entries())
+      await loadTarget.traffic.prepareHolders(
+        starts.flatMap(({ target, request, holder }) => (target === index && request === null ? (holder ?? []) : [])),
+      );
+    const lastMs = (starts.at(-1)?.at ?? 0) / 1000;
+    let shownAtMs = -PROGRESS_MS;
+    const loss = new AbortController();
+    const onStart = (index: number): void => {
+      const atMs = (starts[index]?.at ?? 0) / 1000;
+      if (atMs - shownAtMs < PROGRESS_MS) return;
+      shownAtMs = atMs;
+      if (lossIn(benches) !== null) loss.abort();
+      const secondsLeft = Math.ceil((lastMs - atMs) / 1000);
+      progress.scenario(index + 1, starts.length, `requests at ${load.rate} a second, ${secondsLeft} s left`);
+    };
+    using sender = new Sender(timeoutMs);
+    const generated = await generate(
+      starts,
+      benches.map(({ loadTarget }) => loadTarget),
+      { sender, inFlightMax: inFlightMaxOf(load), signal: AbortSignal.any([signal, loss.signal]), onStart },
+    );
+    const measured = starts.slice(0, generated.started).filter(({ request }) => request !== null && request.block >= 0);
+    const planned = benches.map((_, index) =>
+      measured.filter(({ target }) => target === index).map(({ at }) => generated.began + at),
+    );
+    return { generated, planned, isCut: lossIn(benches) !== null };
   };
-  using sender = new Sender(timeoutMs);
-  const generated = await generate(
-    starts,
-    benches.map(({ loadTarget }) => loadTarget),
-    { sender, inFlightMax: inFlightMaxOf(load), signal: AbortSignal.any([signal, loss.signal]), onStart },
-  );
-  const measured = starts.slice(0, generated.started).filter(({ request }) => request !== null && request.block >= 0);
-  const planned = benches.map((_, index) =>
-    measured.filter(({ target }) => target === index).map(({ at }) => generated.began + at),
-  );
-  return { generated, planned, lost: lost ?? lossIn(benches) };
 }

@@ -5,8 +5,10 @@ import { mainDatabases } from "../stores/list.ts";
 import { type Costs, type Meters, requestCosts } from "../stores/request-costs.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
+import type { StatementLog } from "./price/statement-log.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import { makeUsedKeys, sendSingle } from "./single-request.ts";
+import { exactly } from "./subject.ts";
 
 /** Requests of each class. */
 const REQUESTS = 16;
@@ -28,13 +30,14 @@ export async function exactCostsOf(
   target: LoadTarget,
   operation: MeasuredOperation,
   sender: Sender,
+  log: StatementLog | null,
 ): Promise<ExactCosts> {
-  const { counted, databases } = target.stage.running;
-  const measured = mainDatabases(databases);
+  const measured = mainDatabases(target.stage.running.databases);
   const counting = measured.find(({ store }) => store.commandCounter);
   const metered = measured.find(({ store }) => store.costMeter);
   await using commands = (await counting?.store.commandCounter?.(counting.url)) ?? null;
-  const opened = (await metered?.store.costMeter?.(metered.url, counted?.roundTrips)) ?? {
+  const roundTrips = log && metered ? () => log.roundTripsTo(metered.name) : undefined;
+  const opened = (await metered?.store.costMeter?.(metered.url, roundTrips)) ?? {
     reason: "exact costs were not measured: the service does not use the database that Idemproof starts (${postgres})",
   };
   await using database = "meter" in opened ? opened.meter : null;
@@ -81,6 +84,7 @@ class ClassCosts {
   async #ofPlain(name: BenchClass, strays: string[]): Promise<Costs> {
     // Earlier keys may be too old to be used again. A request that is not sent would seem to cost nothing.
     if (name === "replay" || name === "mismatch") await makeUsedKeys(this.#target, this.#sender);
+    if (name === "first-use" || name === "baseline") await this.#target.traffic.prepare(name, exactly(REQUESTS));
     return requestCosts(this.#meters, REQUESTS, () => this.#send(name, null, strays));
   }
 
@@ -91,6 +95,7 @@ class ClassCosts {
     let holding: Promise<unknown> = Promise.resolve();
     const before = async (): Promise<void> => {
       holder = traffic.newHolder();
+      await traffic.prepareHolders([holder]);
       holding = sendAndRecord(this.#target, traffic.holder(holder), this.#sender);
       await sleep(this.#operation.slowMs * HOLDING_SHARE);
     };

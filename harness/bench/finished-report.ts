@@ -1,29 +1,30 @@
 /** Builds the report from everything that a bench has measured and judged. */
 import type { Judgement } from "../judge/judge.ts";
 import { machineFacts } from "../load/machine-facts.ts";
-import type { Micros } from "../model/target/operation.ts";
+import type { BenchOptions } from "./bench-options.ts";
 import { benchTimelineOf } from "./bench-timeline.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
-import type { Generated } from "./generator.ts";
+import { isTooLateFor, TAIL_MICROS, whyLate } from "./lateness.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { Measurements } from "./measurements.ts";
+import type { Priced } from "./price/key-price.ts";
 import { projectionOf } from "./projection.ts";
 import { BENCH_CLASSES } from "./report/bench-class.ts";
 import type { BenchReport, BenchTarget } from "./report/bench-report.ts";
 import type { Volume } from "./report/storage-report.ts";
 import { resultOf } from "./result.ts";
+import { joinedGenerated, type Loaded } from "./rounds.ts";
 import type { MeasuredStorage } from "./storage.ts";
-import { judgeThreshold, type Threshold } from "./threshold.ts";
-import { generatorWarnings, type LoadLimits } from "./warnings.ts";
+import { judgeThreshold } from "./threshold.ts";
+import { loadWarnings } from "./warnings.ts";
 
 export interface MeasuredTarget {
   readonly operation: MeasuredOperation;
-  /** When its measured requests were planned to start. */
-  readonly planned: readonly Micros[];
   readonly measurements: Measurements;
   readonly exactCosts: ExactCosts;
+  readonly priced: Priced;
   readonly storage: MeasuredStorage;
   /** Null without `--expired`. */
   readonly cleanup: MeasuredCleanup | null;
@@ -33,47 +34,48 @@ export interface MeasuredTarget {
   >;
 }
 
-export interface ReportOptions extends LoadLimits {
-  readonly volume: Volume;
-  readonly thresholds: readonly Threshold[];
-  readonly version: string;
-  readonly command: string;
+/** Targets that were under load together. */
+export interface MeasuredLoad extends Loaded {
+  readonly targets: readonly MeasuredTarget[];
+}
+
+interface ReportOptions extends BenchOptions {
   readonly startedAt: Date;
   readonly durationMs: number;
 }
 
-export function finishedReport(
-  measured: readonly MeasuredTarget[],
-  generated: Generated | null,
-  blocks: number,
-  options: ReportOptions,
-): BenchReport {
-  const { load, volume, version, command, startedAt, durationMs, lateMicrosMax } = options;
-  const targets = measured.map((one) => targetReportOf(one, blocks, options));
-  const loadWarnings = generatorWarnings(generated, options);
-  const thresholds = options.thresholds.flatMap((threshold) =>
-    targets.map((target) => judgeThreshold(threshold, target, loadWarnings.length === 0)),
-  );
-  const { p50 = 0, p99 = 0, max = 0 } = generated?.lateness ?? {};
-  const { result, reasons } = resultOf(targets, thresholds, loadWarnings, options);
+export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOptions): BenchReport {
+  const { load, volume, version, command, startedAt, durationMs } = options;
+  const lateMicrosMax = options.lateMicrosMax ?? TAIL_MICROS;
+  const parts = loads.map((one) => partOf(one, options, loads.length > 1));
+  const [targets, thresholds] = [parts.flatMap((one) => one.targets), parts.flatMap((one) => one.thresholds)];
+  const warnings = parts.flatMap((one) => one.warnings);
+  const { started, notStarted, mostInFlight, lateness } = loads.map((one) => one.generated).reduce(joinedGenerated);
+  const { result, reasons } = resultOf(targets, thresholds, warnings, lateMicrosMax);
   return {
     format: 1,
     result,
     // A violation decides the result, but the reader must still learn that the figures are not reliable.
-    reasons: [...new Set([...reasons, ...loadWarnings])],
+    reasons: [...new Set([...reasons, ...warnings])],
     version,
     command,
     startedAt: startedAt.toISOString(),
     durationMs,
     seed: load.seed,
-    load: { rate: load.rate, durationMs: load.durationMs, pace: load.pace, blocks },
+    load: {
+      rate: Math.max(...loads.map((one) => one.load.rate)),
+      durationMs: loads.reduce((sum, one) => sum + one.load.durationMs, 0),
+      pace: load.pace,
+      blocks: loads.reduce((sum, one) => sum + one.blocks, 0),
+    },
     machine: machineFacts(),
     generator: {
-      started: generated?.started ?? 0,
-      notStarted: generated?.notStarted ?? 0,
-      mostInFlight: generated?.mostInFlight ?? 0,
-      lateMicros: { p50, p99, max },
+      started,
+      notStarted,
+      mostInFlight,
+      lateMicros: lateness,
       lateMicrosMax,
+      isLate: parts.some(({ isLate }) => isLate),
     },
     volume,
     targets,
@@ -81,9 +83,27 @@ export function finishedReport(
   };
 }
 
-function targetReportOf(measured: MeasuredTarget, blocks: number, options: ReportOptions): BenchTarget {
-  const { load, volume } = options;
-  const { operation, judged, exactCosts } = measured;
+/** `isOneOfMany`: each route has a load of its own, so messages name their route. */
+function partOf(loaded: MeasuredLoad, options: ReportOptions, isOneOfMany: boolean) {
+  const { generated, load } = loaded;
+  const targets = loaded.targets.map((one, at) => targetReportOf(one, loaded, at, options.volume));
+  const late = whyLate(generated.lateness, targets, options.lateMicrosMax);
+  const named = (text: string, { operation } = { ...targets[0] }) => (isOneOfMany ? `${operation}: ${text}` : text);
+  const warnings = loadWarnings(generated, load, late).map((text) => named(text));
+  const thresholds = options.thresholds.flatMap((threshold) => {
+    const isSound = warnings.length === 0 && !isTooLateFor(threshold, generated.lateness, options.lateMicrosMax);
+    return targets.map((target) => {
+      const judged = judgeThreshold(threshold, target, isSound);
+      return { ...judged, reason: named(judged.reason, target) };
+    });
+  });
+  return { targets, thresholds, warnings, isLate: late !== null };
+}
+
+function targetReportOf(measured: MeasuredTarget, loaded: Loaded, at: number, volume: Volume): BenchTarget {
+  const { load, blocks, planned, capacities } = loaded;
+  const { operation, judged, exactCosts, priced } = measured;
+  const capacity = capacities[at]?.report ?? null;
   const { file, contract } = operation.target;
   const classes = BENCH_CLASSES.map((name) => classReportOf(name, measured, blocks, load.seed));
   const again = classes.find((one) => one.class === "again")?.figures.find(({ quantile }) => quantile === "p50");
@@ -96,8 +116,13 @@ function targetReportOf(measured: MeasuredTarget, blocks: number, options: Repor
     ...judged,
     againHoldsZero: difference === null ? null : difference.low <= 0 && difference.high >= 0,
     classes,
-    timeline: benchTimelineOf(measured.planned, measured.measurements, operation.comparedWith),
+    timeline: benchTimelineOf(planned[at] ?? [], measured.measurements, operation.comparedWith),
     costsNote: exactCosts.note,
+    price: "price" in priced ? priced.price : null,
+    priceNote: "reason" in priced ? priced.reason : null,
+    capacity: typeof capacity === "string" ? null : capacity,
+    capacityNote: typeof capacity === "string" ? capacity : null,
+    load: { rate: load.rate, durationMs: load.durationMs, pace: load.pace, blocks },
     ...storageReportOf(measured.storage, volume),
     ...cleanupReportOf(measured.cleanup),
   };

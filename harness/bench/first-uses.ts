@@ -1,7 +1,6 @@
 /** Sends many first uses, several at once, to fill the tables of the key records. */
 
 import type { Sender } from "../load/sender/sender.ts";
-import type { Micros } from "../model/target/operation.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { ResponseSize } from "./record-sizes.ts";
 import type { LoadPlan, Traffic } from "./traffic.ts";
@@ -12,8 +11,8 @@ const AT_ONCE = 12;
 export interface FirstUses {
   readonly answer: ResponseSize;
   readonly records: number;
-  /** No request is sent later. */
-  readonly end: Micros;
+  /** Limit for the sending. Setups have the same time again. */
+  readonly withinMs: number;
 }
 
 export interface SentFirstUses {
@@ -28,11 +27,13 @@ export interface SentFirstUses {
 export async function sendFirstUses(
   target: LoadTarget,
   sender: Sender,
-  { answer, records, end }: FirstUses,
+  { answer, records, withinMs }: FirstUses,
 ): Promise<SentFirstUses> {
   const { traffic, stage } = target;
   const keys: string[] = [];
-  let [bodyBytes, left] = [0, records];
+  const kind = answer === "small" ? "first-use" : "large";
+  let [bodyBytes, left] = [0, await traffic.prepare(kind, { least: 0, most: records, withinMs })];
+  const end = stage.now() + withinMs * 1000;
   let refusal: string | null = null;
   const sendInTurn = async (): Promise<void> => {
     while (left > 0 && stage.now() < end && refusal === null) {

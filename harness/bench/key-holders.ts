@@ -20,10 +20,11 @@ export interface Start {
 const FROM_SHARE = 0.3;
 const UNTIL_SHARE = 0.7;
 
-/** `slowMs`: for each target, how long its slow handler takes; null if it has no conflicts. */
+/** `slowMs`: for each target, how long its slow handler takes; null if it has no conflicts. Each `round` has other keys. */
 export function withKeyHolders(
   requests: readonly ScheduledRequest[],
   slowMs: readonly (number | null)[],
+  round = 0,
 ): readonly Start[] {
   const starts: Start[] = [];
   const current = new Map<number, { readonly name: string; readonly at: Micros }>();
@@ -39,7 +40,7 @@ export function withKeyHolders(
     }
     let holder = current.get(target);
     if (holder === undefined || at > holder.at + slow * UNTIL_SHARE) {
-      holder = { name: `holder-${target}-${starts.length}`, at: at - slow * FROM_SHARE };
+      holder = { name: `holder-${target}-${round}-${starts.length}`, at: at - slow * FROM_SHARE };
       current.set(target, holder);
       starts.push({ at: holder.at, request: null, target, holder: holder.name });
     }

@@ -1,12 +1,11 @@
 /** A target under load: where its requests are recorded, what makes them, and what was measured. */
 
 import type { Sender } from "../load/sender/sender.ts";
-import type { LoadAttempt } from "../load/traffic/request-template.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 import { redactedOutcome } from "../model/target/secrets.ts";
 import type { Stage } from "../runner/stage.ts";
 import type { Measurements } from "./measurements.ts";
-import type { Traffic } from "./traffic.ts";
+import type { BenchAttempt, Traffic } from "./traffic.ts";
 
 export interface LoadTarget {
   readonly stage: Stage;
@@ -17,7 +16,7 @@ export interface LoadTarget {
 /** `at`: when the outcome was known. */
 export async function sendAndRecord(
   { stage }: LoadTarget,
-  { id, replica, request, text }: LoadAttempt,
+  { id, replica, request, text }: BenchAttempt,
   sender: Sender,
 ): Promise<{ outcome: Outcome; at: Micros }> {
   const url = stage.running.urls[replica];

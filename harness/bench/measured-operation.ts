@@ -48,12 +48,6 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
       `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it responds: \`bench\` does not follow jobs. Choose another one with --operation, or a route of a journey with --route`,
     );
   }
-  if (operation.setup !== undefined) {
-    throw new Failure(
-      "usage",
-      `${file.name}: found \`setup\` in ${name}, expected an operation that needs none: its requests would disturb the measurement. Choose another one with --operation, or a route of a journey with --route`,
-    );
-  }
   const withoutKeys = baselineOf(file, name);
   const [baseline = null] = Object.keys(withoutKeys);
   const hasBaseline = baseline !== null;

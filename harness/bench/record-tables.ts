@@ -15,6 +15,11 @@ const READ_TABLES = `
   from looked_at join pg_class c on c.oid = looked_at.id
   where c.relkind in ('r', 'p') order by name`;
 
+/** The store proxy has the name of a table in lower case, and without its schema. */
+const NAMED_TABLE = `
+  select oid::regclass::text as name from pg_class
+  where lower(relname) = $1 and relkind in ('r', 'p') order by pg_total_relation_size(oid) desc limit 1`;
+
 export class RecordTables implements AsyncDisposable {
   readonly #session: PostgresSession;
   readonly #records: string;
@@ -43,6 +48,13 @@ export class RecordTables implements AsyncDisposable {
       await session[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  /** Null: the database has no such table. */
+  static async named(url: string, table: string): Promise<RecordTables | null> {
+    await using session = await PostgresSession.open(url);
+    const [found] = (await session.query<{ name: string }>(NAMED_TABLE, [table])).rows;
+    return found === undefined ? null : await RecordTables.open(url, `select 1 from ${found.name}`);
   }
 
   /** Throws errors of PostgreSQL unchanged. Throws a `Failure` if the connection is lost. */

@@ -1,4 +1,5 @@
 /** Where a bench sends its requests. The history names a replica by its place in one list of all URLs. */
+import type { CountedReplicas } from "../environment/replicas/bench-replicas.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 
 /** Places in that list. */
@@ -11,12 +12,12 @@ export interface ReplicaNumbers {
 export interface Replicas {
   readonly urls: readonly URL[];
   readonly underLoad: ReplicaNumbers;
-  /** The replicas whose round trips to the database are counted. Without such replicas: those under load. */
+  /** The replicas behind a store proxy. Without such replicas: those under load. */
   readonly counted: ReplicaNumbers;
 }
 
 /** A target without a second start for the baseline gets both kinds of requests at the same replicas. */
-export function replicasOf({ urls, baselineUrls, counted }: RunningTarget): Replicas {
+export function replicasOf({ urls, baselineUrls }: RunningTarget, counted: CountedReplicas | null): Replicas {
   const all = [...urls, ...baselineUrls];
   const keyed = [...urls.keys()];
   const underLoad = {

@@ -1,6 +1,7 @@
 /** One result for the whole bench, with its reasons. */
 import type { BenchReport, BenchTarget, ThresholdResult } from "./report/bench-report.ts";
-import { cleanupWarnings, type LoadLimits, targetWarnings } from "./warnings.ts";
+import { nameOf } from "./report/bench-words.ts";
+import { cleanupWarnings, targetWarnings } from "./warnings.ts";
 
 /**
  * A violation decides first, whatever the latencies are. Then come warnings, which make the figures worthless, and last
@@ -10,7 +11,7 @@ export function resultOf(
   targets: readonly BenchTarget[],
   thresholds: readonly ThresholdResult[],
   loadWarnings: readonly string[],
-  limits: LoadLimits,
+  lateMicrosMax: number,
 ): Pick<BenchReport, "result" | "reasons"> {
   const violated = targets.filter((target) => target.verdict === "fail");
   if (violated.length > 0) {
@@ -21,7 +22,10 @@ export function resultOf(
   }
   const warnings = [
     ...loadWarnings,
-    ...targets.flatMap((target) => [...targetWarnings(target), ...cleanupWarnings(target, limits)]),
+    ...targets.flatMap((target) => [
+      ...targetWarnings(target, nameOf(target, targets)),
+      ...cleanupWarnings(target, lateMicrosMax),
+    ]),
   ];
   const reasonsOf = (result: ThresholdResult["result"]): string[] =>
     thresholds

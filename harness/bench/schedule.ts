@@ -31,13 +31,13 @@ export interface Load {
 }
 
 /** With fewer blocks, the statistics cannot tell how much the figures vary. */
-const BLOCKS_MIN = 10;
+export const BLOCKS_MIN = 10;
 const BLOCK_MS = 1_000;
 /**
  * Share of the blocks that come first and are not counted: the client and the target compile, open connections, and
  * fill caches.
  */
-const WARM_UP_SHARE = 0.1;
+export const WARM_UP_SHARE = 0.1;
 
 export function scheduleOf(classes: readonly TargetClass[], load: Load): readonly ScheduledRequest[] {
   const total = Math.floor((load.rate * load.durationMs) / 1000);

@@ -1,9 +1,10 @@
-/** Single requests before the load, one after another. */
+/** Single requests outside of the schedule. A new operation must have been prepared. */
 
 import type { Sender } from "../load/sender/sender.ts";
 import { describe } from "../model/target/operation.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { BenchClass } from "./report/bench-class.ts";
+import { exactly } from "./subject.ts";
 
 /** Enough used keys for the first replays of a load. */
 const USED_KEYS = 3;
@@ -26,5 +27,6 @@ export async function sendSingle(
 
 /** Sends first uses whose keys replays and mismatches can use. */
 export async function makeUsedKeys(target: LoadTarget, sender: Sender): Promise<void> {
+  await target.traffic.prepare("first-use", exactly(USED_KEYS));
   for (let count = 0; count < USED_KEYS; count += 1) await sendSingle(target, "first-use", sender);
 }

@@ -144,7 +144,6 @@ describe("the bytes of a record", () => {
 
 describe("if there are no figures, one line says why", () => {
   const without = [
-    ["no-records", null, "no-records names no key records (records)"],
     ["a-function", { sql: "select key, state from key_states()", on: "postgres" }, "reads no table"],
     ["elsewhere", { http: "GET /keys", columns: { key: "/key", state: "/state" } }, "read over HTTP"],
   ] as const;
@@ -162,6 +161,12 @@ describe("if there are no figures, one line says why", () => {
     expect(benchTerminal(report, false)).toContain(words);
     expect(storagePlot(report)).toContain("storage was not measured");
   });
+});
+
+test("without `records`, the statements of a request show the table of its key", async () => {
+  const { targets } = await benchOf([{ name: "no-records", records: null }], join(folder, "found"));
+  expect(targets[0]?.storage?.tables).toEqual(["keys"]);
+  expect(targets[0]?.storage?.sizes[0]?.row).toSatisfy((bytes: number) => bytes > 100 && bytes < 200);
 });
 
 test("refused requests have no costs and no records, and the report says so", async () => {

@@ -6,7 +6,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
 import type { Sender } from "../load/sender/sender.ts";
-import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { mainDatabases } from "../stores/list.ts";
 import { DatabaseError } from "../stores/postgres/session.ts";
@@ -81,12 +80,11 @@ async function measureGrowth(
   const { stage } = target;
   const { retentionMs } = stage.target.contract;
   const shareMs = retentionMs === "undocumented" ? Infinity : retentionMs * SENDING_SHARE.small;
-  const end = stage.now() + Math.min(shareMs, SENDING_MS_MAX) * 1000;
   const before = await read();
   const { keys, bodyBytes, refusal } = await sendFirstUses(target, sender, {
     answer: "small",
     records: RECORDS.small,
-    end,
+    withinMs: Math.min(shareMs, SENDING_MS_MAX),
   });
   const after = await read();
   const { length: records } = keys;
@@ -158,8 +156,8 @@ class StorageBench {
   async #grow(answer: ResponseSize): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
     const records = RECORDS[answer];
     const before = await tableSizes(this.#tables);
-    const end = this.#endOf(SENDING_SHARE[answer]);
-    const { keys, bodyBytes, refusal } = await sendFirstUses(this.#target, this.#sender, { answer, records, end });
+    const withinMs = this.#sendingMs(SENDING_SHARE[answer]);
+    const { keys, bodyBytes, refusal } = await sendFirstUses(this.#target, this.#sender, { answer, records, withinMs });
     const after = await tableSizes(this.#tables);
     if (refusal !== null) {
       return { reason: `after ${keys.length} of ${records} requests with ${answer} responses, one got ${refusal}` };
@@ -187,9 +185,9 @@ class StorageBench {
     return { growth };
   }
 
-  /** The time after which this share of a retention that begins now is over. */
-  #endOf(share: number): Micros {
-    return this.#target.stage.now() + Math.min(this.#retentionMs() * share, SENDING_MS_MAX) * 1000;
+  /** This share of the retention. */
+  #sendingMs(share: number): number {
+    return Math.min(this.#retentionMs() * share, SENDING_MS_MAX);
   }
 
   #retentionMs(): number {
@@ -244,9 +242,10 @@ class StorageBench {
 
   /** Sends as many requests as before. Returns null if all got a response in time, or else how many were. */
   async #sendAgain(grown: readonly Growth[]): Promise<string | null> {
-    const end = this.#endOf(REFILL_SHARE);
+    const end = performance.now() + this.#sendingMs(REFILL_SHARE);
     for (const { answer, keys } of grown) {
-      const sent = await sendFirstUses(this.#target, this.#sender, { answer, records: keys.length, end });
+      const withinMs = end - performance.now();
+      const sent = await sendFirstUses(this.#target, this.#sender, { answer, records: keys.length, withinMs });
       if (sent.keys.length < keys.length) {
         const refused = sent.refusal === null ? "" : ` (one got ${sent.refusal})`;
         return `${sent.keys.length} of ${keys.length} requests with ${answer} responses${refused}`;

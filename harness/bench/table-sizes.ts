@@ -81,6 +81,21 @@ export function indexGrowth(before: TableSizes, after: TableSizes): number {
     .reduce((sum, [id, { index }]) => sum + index - (before.get(id) ?? NOTHING).index, 0);
 }
 
+/** Random keys leave the pages of a B-tree about this full. */
+const USUAL_FILL = 0.7;
+const ENTRIES = `
+  select coalesce(sum(case when e.leaf_pages > 0 then e.leaf_pages * e.avg_leaf_density / 100 end), 0)
+    * current_setting('block_size')::float8 as bytes
+  from (${STORING}) s join pg_index i on i.indrelid = s.oid
+  join pg_class c on c.oid = i.indexrelid join pg_am m on m.oid = c.relam and m.amname = 'btree'
+  cross join lateral idemproof_costs.pgstatindex(i.indexrelid::regclass) e`;
+
+/** What the entries of the B-trees would take in a large table. With few rows, their pages are nearly empty. */
+export async function filledIndexBytes(tables: RecordTables): Promise<number> {
+  const { rows } = await tables.query<{ bytes: number }>(ENTRIES, [tables.ids]);
+  return (rows[0]?.bytes ?? 0) / USUAL_FILL;
+}
+
 /** Main forks only. The maps of free space and visibility take a thousandth of a table, but at least one page. */
 const FILES = `
   select coalesce(sum(pg_relation_size(f.oid)), 0)::float8 as bytes

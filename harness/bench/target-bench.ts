@@ -6,6 +6,7 @@ import { settleAll } from "../core/settle-all.ts";
 import { serversIn, urlOf } from "../environment/backend.ts";
 import { Environment } from "../environment/environment.ts";
 import { watchWallClock } from "../environment/machine/wall-clock.ts";
+import type { CountedReplicas } from "../environment/replicas/bench-replicas.ts";
 import { Journal } from "../history/journal.ts";
 import { emptyOf, makeLogs } from "../history/report-directory.ts";
 import { Sender } from "../load/sender/sender.ts";
@@ -13,6 +14,8 @@ import type { Ending } from "../model/run/event.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { secretsOf } from "../model/target/secrets.ts";
+import { learnSetups } from "../runner/calibration/learn-setups.ts";
+import { teachSetups } from "../runner/calibration/lessons.ts";
 import { checkPlainRequest, checkSlowness } from "../runner/calibration/readiness.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
@@ -24,10 +27,18 @@ import { type ExactCosts, exactCostsOf } from "./exact-costs.ts";
 import { checkFill } from "./expired-records.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
-import { newMeasurement } from "./measurements.ts";
-import { replicasOf } from "./replica-numbers.ts";
-import { makeUsedKeys } from "./single-request.ts";
+import { type Measurements, newMeasurement } from "./measurements.ts";
+import type { Priced } from "./price/key-price.ts";
+import { keyStorageOf } from "./price/key-storage.ts";
+import { priceOperation } from "./price/operation-price.ts";
+import { StatementLog } from "./price/statement-log.ts";
+import { NOT_STARTED, Tracer } from "./price/tracer.ts";
+import { type Replicas, replicasOf } from "./replica-numbers.ts";
+import type { BenchClass } from "./report/bench-class.ts";
+import type { Load } from "./schedule.ts";
+import { makeUsedKeys, sendSingle } from "./single-request.ts";
 import { type MeasuredStorage, measureStorage } from "./storage.ts";
+import { type Amount, exactly, type Subject } from "./subject.ts";
 import { Traffic } from "./traffic.ts";
 
 /** What an earlier bench may have left: its figures must not be taken for this one's. */
@@ -42,23 +53,33 @@ export const REPORT_FILES = [
   "logs",
 ];
 
-export class TargetBench implements AsyncDisposable {
+interface Started {
+  readonly environment: Environment;
+  /** A text says why there are none. */
+  readonly counted: CountedReplicas | string;
+  readonly replicas: Replicas;
+  readonly sender: Sender;
+}
+
+export class TargetBench implements Subject, AsyncDisposable {
   readonly operation: MeasuredOperation;
   readonly loadTarget: LoadTarget;
   /** Path of its history, relative to the report's directory. */
   readonly history: string;
   exactCosts: ExactCosts = { costs: new Map(), note: null };
+  priced: Priced = { reason: "the statements were not read" };
   storage: MeasuredStorage = { reason: "storage was not measured" };
   /** Null: not asked for. */
   cleanup: MeasuredCleanup | null = null;
-  readonly #environment: Environment;
+  readonly #started: Started;
+  #bodyBytes = 0;
   readonly #clockSetMs = watchWallClock();
 
-  private constructor(operation: MeasuredOperation, loadTarget: LoadTarget, history: string, environment: Environment) {
+  private constructor(operation: MeasuredOperation, loadTarget: LoadTarget, history: string, started: Started) {
     this.operation = operation;
     this.loadTarget = loadTarget;
     this.history = history;
-    this.#environment = environment;
+    this.#started = started;
   }
 
   static async open(
@@ -82,58 +103,75 @@ export class TargetBench implements AsyncDisposable {
       usesLinks: false,
       isBench: true,
       startsBaseline: true,
-      countsRoundTrips: true,
     });
     const journal = new Journal(join(directory, "history.ndjson"));
-    const replicas = replicasOf(environment.target);
-    const running = { ...environment.target, urls: replicas.urls };
-    const stage = openStage({
-      name: "calm",
-      runId: newRunId(),
-      target,
-      running,
-      journal,
-      secrets,
-      now,
-      signal,
-      timeoutMs,
-    });
-    await stage.sessions.open();
-    // A late second effect may come after the last responses, right before the database is read.
-    stage.groundTruth.expectLate();
-    const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
-    const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
-    return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), environment);
+    try {
+      const { target: running } = environment;
+      const counted = (await running.startCounted?.()) ?? NOT_STARTED;
+      const replicas = replicasOf(running, typeof counted === "string" ? null : counted);
+      const parts = { runId: newRunId(), target, running, journal, secrets, now, signal, timeoutMs };
+      // Logins and setups go only to the replicas that stay.
+      const stage = { ...openStage({ ...parts, name: "calm" }), running: { ...running, urls: replicas.urls } };
+      await stage.sessions.open();
+      // A late second effect may come after the last responses, right before the database is read.
+      stage.groundTruth.expectLate();
+      const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
+      const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
+      const started = { environment, counted, replicas, sender: new Sender(timeoutMs) };
+      return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), started);
+    } catch (error) {
+      await environment[Symbol.asyncDispose]();
+      await journal[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  get measurements(): Measurements {
+    return this.loadTarget.measurements;
   }
 
   get stage(): Stage {
     return this.loadTarget.stage;
   }
 
-  /** Checks that the target is ready, measures exact costs and storage, and makes keys for the first replays. */
-  async prepare(options: BenchOptions): Promise<void> {
+  /** Checks that the target is ready, and measures exact costs, the price of a key, and storage. */
+  async measureSingles(options: BenchOptions): Promise<void> {
     const { stage, loadTarget, operation } = this;
     await checkDurable(stage);
     await stage.state.rules?.begin(stage.signal);
     stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });
+    teachSetups([stage], await learnSetups(stage));
     await this.#checkRequests();
     if (options.expired !== null) await checkFill(stage);
     this.#recordStart();
-    using sender = new Sender(options.timeoutMs);
-    await makeUsedKeys(loadTarget, sender);
     options.progress.step(`counting what one request of ${operation.target.file.name} costs`);
-    const replicas = replicasOf(this.#environment.target);
-    loadTarget.traffic.turnTo(replicas.counted);
-    this.exactCosts = await exactCostsOf(loadTarget, operation, sender);
-    loadTarget.traffic.turnTo(replicas.underLoad);
-    // These replicas would only take time from the others.
-    await stage.running.counted?.end();
-    this.storage = await measureStorage(loadTarget, operation, sender, options.progress.step);
-    // The target may have forgotten the earlier keys by now.
-    await makeUsedKeys(loadTarget, sender);
+    await this.#count();
+    this.storage = await measureStorage(loadTarget, operation, this.#started.sender, options.progress.step);
   }
 
-  async measureCleanup({ expired, load, timeoutMs, signal, progress }: BenchOptions): Promise<void> {
+  async prepare(classes: readonly BenchClass[], amount: Amount): Promise<number> {
+    const { traffic } = this.loadTarget;
+    // The target may have forgotten the earlier keys by now.
+    await makeUsedKeys(this.loadTarget, this.#started.sender);
+    const withinMs = amount.withinMs / classes.length;
+    const firstUses = await traffic.prepare("first-use", { ...amount, withinMs });
+    const bare = classes.filter((name) => name !== "first-use").length;
+    if (bare === 0) return firstUses;
+    const wanted = { least: bare * amount.least, most: bare * firstUses, withinMs: bare * withinMs };
+    return Math.floor((await traffic.prepare("baseline", wanted)) / bare);
+  }
+
+  async sendOne(name: BenchClass): Promise<boolean> {
+    return (await sendSingle(this.loadTarget, name, this.#started.sender)).stray === null;
+  }
+
+  /** For a target file without `records`. Call it after the load. */
+  async measureFoundRecords(): Promise<void> {
+    const isKnown = "figures" in this.storage || this.stage.target.file.records !== undefined;
+    if (!isKnown && "price" in this.priced) this.storage = await keyStorageOf(this.stage, this.priced, this.#bodyBytes);
+  }
+
+  async measureCleanup(load: Load, { expired, timeoutMs, signal, progress }: BenchOptions): Promise<void> {
     if (expired === null || signal.aborted) return;
     using sender = new Sender(timeoutMs);
     const inFlightMax = inFlightMaxOf(load);
@@ -153,6 +191,24 @@ export class TargetBench implements AsyncDisposable {
     journal.record({ type: "ended", at: now(), ending, message, clockSetMs: this.#clockSetMs() });
   }
 
+  async #count(): Promise<void> {
+    const { loadTarget, operation, stage } = this;
+    const { counted, replicas, sender } = this.#started;
+    if (typeof counted === "string") {
+      this.priced = { reason: counted };
+      this.exactCosts = await exactCostsOf(loadTarget, operation, sender, null);
+      return;
+    }
+    // These replicas would only take time from the others.
+    await using _ = counted;
+    const log = new StatementLog(counted.proxy);
+    const tracer = await Tracer.listen(log, stage.signal);
+    loadTarget.traffic.turnTo(replicas.counted);
+    this.exactCosts = await exactCostsOf(loadTarget, operation, sender, log);
+    ({ priced: this.priced, bodyBytes: this.#bodyBytes } = await priceOperation(loadTarget, tracer, sender));
+    loadTarget.traffic.turnTo(replicas.underLoad);
+  }
+
   #facts({ version, command, load }: BenchOptions) {
     const facts = runFactsOf(this.stage, { seed: load.seed, version, command });
     const { baseline } = this.operation;
@@ -165,6 +221,7 @@ export class TargetBench implements AsyncDisposable {
     const { traffic } = this.loadTarget;
     await settleAll([
       ...(["first-use", "baseline"] as const).map(async (name) => {
+        if (this.operation.classes.includes(name)) await traffic.prepare(name, exactly(1));
         const plan = traffic.plan(name, 0, null);
         if (plan !== null) await checkPlainRequest(this.stage, traffic.builder, plan);
       }),
@@ -188,7 +245,10 @@ export class TargetBench implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await stoppedBesideReports(this.#environment, this.stage.signal)[Symbol.asyncDispose]();
+    const { environment, counted, sender } = this.#started;
+    sender[Symbol.dispose]();
+    if (typeof counted !== "string") await counted[Symbol.asyncDispose]();
+    await stoppedBesideReports(environment, this.stage.signal)[Symbol.asyncDispose]();
     await this.stage.journal[Symbol.asyncDispose]();
   }
 }

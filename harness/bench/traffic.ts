@@ -16,6 +16,7 @@ import type { Stage } from "../runner/stage.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { ReplicaNumbers } from "./replica-numbers.ts";
 import type { BenchClass } from "./report/bench-class.ts";
+import type { Amount } from "./subject.ts";
 import { UsedOperations } from "./used-operations.ts";
 
 /**
@@ -30,7 +31,15 @@ export interface LoadPlan extends AttemptPlan {
   readonly number?: number | undefined;
 }
 
+/** A bench records each attempt whole. */
+export type BenchAttempt = Omit<LoadAttempt, "template" | "number">;
+
 type Operation = Pick<LoadPlan, "operation" | "names" | "number">;
+
+/** The requests that each need an operation of their own. */
+export type NewKind = "first-use" | "baseline" | "large";
+/** Between two looks at the time. */
+const SETUPS_AT_ONCE = 8;
 
 export class Traffic {
   readonly #measured: MeasuredOperation;
@@ -38,7 +47,9 @@ export class Traffic {
   readonly #random: Random;
   #replicas: ReplicaNumbers;
   readonly #rememberedMicros: Micros;
-  readonly #used = new UsedOperations();
+  #used = new UsedOperations();
+  /** The operations whose `setup` has run. Null: this operation has none. */
+  readonly #prepared: Readonly<Record<NewKind, Operation[]>> | null;
   readonly #templates = new Map<string, RequestTemplate>();
   readonly #sessions: Stage["sessions"];
   #version = 0;
@@ -58,12 +69,37 @@ export class Traffic {
     this.#sharedNames = { reference: reference.slice(0, -SPREAD_DIGITS), uuid: uuid.slice(SPREAD_DIGITS) };
     this.#random = randomOf(seed).fork(measured.target.file.name);
     this.#replicas = replicas;
+    const hasSetup = measured.target.file.operations[measured.name]?.setup !== undefined;
+    this.#prepared = hasSetup ? { "first-use": [], baseline: [], large: [] } : null;
     this.#rememberedMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * REMEMBERED_SHARE;
   }
 
-  /** Sends all further requests to these replicas. */
+  /** Sends all further requests to these replicas. They may not know the keys of the others. */
   turnTo(replicas: ReplicaNumbers): void {
     this.#replicas = replicas;
+    this.#used = new UsedOperations();
+  }
+
+  /** Runs the `setup` of new operations. Resolves to the number of requests of this kind that can now be made. */
+  async prepare(kind: NewKind, { least, most, withinMs }: Amount): Promise<number> {
+    if (this.#prepared === null) return most;
+    const [prepared, endAt] = [this.#prepared[kind], performance.now() + withinMs];
+    const missing = (): number => (performance.now() < endAt ? most : least) - prepared.length;
+    for (let count = missing(); count > 0; count = missing()) {
+      const length = Math.min(count, SETUPS_AT_ONCE);
+      const operations = Array.from({ length }, () => this.#numbered(kind, ++this.#operations));
+      await this.#setUp(operations, kind);
+      prepared.push(...operations);
+    }
+    return Math.min(most, prepared.length);
+  }
+
+  /** Runs the `setup` of these key holders. */
+  async prepareHolders(names: readonly string[]): Promise<void> {
+    await this.#setUp(
+      names.map((operation) => ({ operation })),
+      "first-use",
+    );
   }
 
   get builder(): AttemptBuilder {
@@ -111,12 +147,16 @@ export class Traffic {
   }
 
   /** A slow request that holds the key of this operation. */
-  holder(operation: string): LoadAttempt {
+  holder(operation: string): BenchAttempt {
     return this.build({ ...this.#keyed({ operation }), condition: "slow" });
   }
 
-  /** Builds the first request of each kind, and fills in the others. */
-  build(plan: LoadPlan): LoadAttempt {
+  /** Builds the first request of each kind, and fills in the others. Those with a `setup` differ in more than names. */
+  build(plan: LoadPlan): BenchAttempt {
+    if (this.#prepared !== null) {
+      const { attempt, request } = this.#builder.build(plan);
+      return { id: attempt.id, replica: attempt.replica, key: attempt.key, request, text: JSON.stringify(attempt) };
+    }
     const kind = `${plan.replica} ${plan.key === null} ${plan.condition} ${plan.payload?.kind} ${plan.caller} ${plan.endpoint}`;
     if (this.#version !== this.#sessions.version) {
       // A caller has a new token.
@@ -164,13 +204,22 @@ export class Traffic {
     }
   }
 
-  #newOperation(prefix: string): Operation {
-    this.#operations += 1;
-    return this.#numbered(prefix, this.#operations);
+  #setUp(operations: readonly Operation[], kind: NewKind): Promise<void> {
+    const { name, baseline, large, caller } = this.#measured;
+    const endpoint = { "first-use": name, baseline, large }[kind] ?? name;
+    return this.#builder.prepare(operations.map(({ operation }) => ({ operation, endpoint, caller })));
+  }
+
+  #newOperation(kind: NewKind): Operation {
+    if (this.#prepared === null) return this.#numbered(kind, ++this.#operations);
+    const operation = this.#prepared[kind].shift();
+    if (operation === undefined) throw new Error(`no ${kind} request was prepared`);
+    return operation;
   }
 
   #numbered(prefix: string, number: number): Operation {
     const operation = `${prefix}-${number}`;
+    if (this.#prepared !== null) return { operation, number };
     const digits = spreadDigits(number);
     const { reference, uuid } = this.#sharedNames;
     return {

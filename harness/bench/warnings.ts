@@ -1,15 +1,10 @@
 /** Why the figures of a bench cannot be trusted, with what to do about it. */
 
 import type { Generated } from "./generator.ts";
+import { tailText } from "./lateness.ts";
 import { type BenchTarget, type ClassReport, statusesText } from "./report/bench-report.ts";
 import { SHED_STATUSES } from "./report/bench-shed.ts";
 import type { Load } from "./schedule.ts";
-
-export interface LoadLimits {
-  readonly load: Load;
-  /** How late one start in a hundred may be. */
-  readonly lateMicrosMax: number;
-}
 
 /** Share of a class's requests that may get a response that the class is not about. */
 const STRAYED_SHARE_MAX = 0.01;
@@ -20,13 +15,13 @@ const UNANSWERED_SHARE_MAX = 0.01;
 /** From the middle of a load to its end, the requests in flight double if the target falls behind. */
 const GROWTH_MAX = 1.5;
 
-export function generatorWarnings(generated: Generated | null, { load, lateMicrosMax }: LoadLimits): string[] {
-  if (generated === null) return ["no load was generated"];
-  const { lateness, notStarted, isOverrun, mostInFlight, inFlightHalfway, inFlightAtEnd } = generated;
+/** `late`: how late the requests started, if that spoils the figures. */
+export function loadWarnings(generated: Generated, load: Load, late: string | null): string[] {
+  const { notStarted, isOverrun, mostInFlight, inFlightHalfway, inFlightAtEnd } = generated;
   const warnings: string[] = [];
-  if (lateness.p99 > lateMicrosMax) {
+  if (late !== null) {
     warnings.push(
-      `the generator was late: ${lateText(lateness.p99, lateMicrosMax)}; this machine does not reach ${load.rate} requests a second, or it is busy with other work: lower --rate`,
+      `the generator was late: ${late}; this machine does not reach ${load.rate} requests a second, or it is busy with other work: lower --rate`,
     );
   }
   const notKeptUp = `the service did not keep up with ${load.rate} requests a second`;
@@ -45,11 +40,13 @@ function inFlightOfSlowMoments({ rate }: Load): number {
   return Math.min(50, Math.max(10, rate / 4));
 }
 
-export function targetWarnings({ target, verdict, reasons, againHoldsZero, classes }: BenchTarget): string[] {
+/** `name`: the target, with its route if it has several. The verdict is that of the whole target. */
+export function targetWarnings(measured: BenchTarget, name: string): string[] {
+  const { target, verdict, reasons, againHoldsZero, classes } = measured;
   const samples = classes.reduce((sum, one) => sum + one.samples, 0);
   const unanswered = classes.reduce((sum, one) => sum + one.unanswered - (one.timedOut ?? 0), 0);
   const warnings: string[] = [];
-  if (verdict !== "pass") warnings.push(...(reasons.length === 0 ? ["nothing was judged"] : reasons));
+  const ofVerdict = verdict === "pass" ? [] : reasons.length === 0 ? ["nothing was judged"] : reasons;
   if (againHoldsZero === false) {
     warnings.push(
       "A/A found a difference at p50 between equal requests, so the other differences cannot be trusted: run the bench again, for longer",
@@ -58,7 +55,10 @@ export function targetWarnings({ target, verdict, reasons, againHoldsZero, class
   if (unanswered > samples * UNANSWERED_SHARE_MAX) {
     warnings.push(`${unanswered} of ${samples} requests got no response, without a fault; one in a hundred is allowed`);
   }
-  return [...warnings, ...classes.flatMap(classWarnings)].map((warning) => `${target}: ${warning}`);
+  return [
+    ...ofVerdict.map((reason) => `${target}: ${reason}`),
+    ...[...warnings, ...classes.flatMap(classWarnings)].map((warning) => `${name}: ${warning}`),
+  ];
 }
 
 function classWarnings(report: ClassReport): string[] {
@@ -81,21 +81,13 @@ function classWarnings(report: ClassReport): string[] {
   return [`${unexpected} of ${sent} ${name} requests got an unexpected response${statusesText(strayedAs)}`];
 }
 
-export function cleanupWarnings({ target, cleanup }: BenchTarget, { lateMicrosMax }: LoadLimits): string[] {
+export function cleanupWarnings({ target, cleanup }: BenchTarget, lateMicrosMax: number): string[] {
   if (cleanup === null) return [];
   const { lateMicros, isOverrun, rate } = cleanup;
   const warnings: string[] = [];
   if (lateMicros > lateMicrosMax) {
-    warnings.push(`the generator was late during the cleanup: ${lateText(lateMicros, lateMicrosMax)}: lower --rate`);
+    warnings.push(`the generator was late during the cleanup: ${tailText(lateMicros, lateMicrosMax)}: lower --rate`);
   }
   if (isOverrun) warnings.push(`it did not keep up with ${rate} requests a second during the cleanup: lower --rate`);
   return warnings.map((warning) => `${target}: ${warning}`);
-}
-
-function lateText(found: number, allowed: number): string {
-  return `1 % of the requests started more than ${millis(found)} late, and ${millis(allowed)} is allowed`;
-}
-
-function millis(micros: number): string {
-  return `${(micros / 1000).toFixed(1)} ms`;
 }

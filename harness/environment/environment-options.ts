@@ -7,8 +7,6 @@ export interface EnvironmentOptions extends ServerOptions {
   readonly stores: readonly StartedStore[];
   /** Also starts the target without its key layer, if it has `start.baseline`. */
   readonly startsBaseline?: boolean;
-  /** Also starts a replica whose round trips to the database are counted. */
-  readonly countsRoundTrips?: boolean;
   /** The replicas and workers start with the dormant hook that finds lines of code. */
   readonly hasLineHook?: boolean;
   /** Called before `start.prepare` without URLs, and before `start.seed` with them. If it throws, the start ends. */

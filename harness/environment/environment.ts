@@ -93,7 +93,6 @@ export class Environment implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.target.failpoints?.[Symbol.asyncDispose]();
     await this.target.broker?.[Symbol.asyncDispose]();
-    await this.target.counted?.end();
     await this.#reaper?.[Symbol.asyncDispose]();
     this.target.pauses?.[Symbol.dispose]();
     this.target.dependencies?.[Symbol.dispose]();
@@ -275,10 +274,7 @@ async function startTarget(
     ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
     supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),
-    counted:
-      options.countsRoundTrips && stack === null
-        ? await startCounted(reaper, start, shared, servers.databases, options.database)
-        : null,
+    ...(stack === null && { startCounted: () => startCounted(reaper, start, shared, servers.databases) }),
     cpuMs: () => (stack === null ? cpuMsOfGroup(replicas[0].process.pid) : null),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };

@@ -36,8 +36,8 @@ export interface RunningTarget {
   readonly http2Urls: readonly URL[];
   /** The replicas of the second start, without the key layer. Often empty. */
   readonly baselineUrls: readonly URL[];
-  /** The replicas whose round trips to the database a bench counts, or null. */
-  readonly counted: CountedReplicas | null;
+  /** For a bench. Left out like `folder`. A text says why there is no such replica. */
+  readonly startCounted?: () => Promise<CountedReplicas | string>;
   /** The URLs of the replicas through Toxiproxy. Empty when the client has no links. */
   readonly clientLinks: readonly URL[];
   /** One for each replica, between it and its stores. Empty: no statement can be held. */
@@ -116,7 +116,6 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
     urls: (file.urls ?? []).map((url) => new URL(url)),
     http2Urls: Array.isArray(file.http2) ? file.http2.map((url) => new URL(url)) : [],
     baselineUrls: [],
-    counted: null,
     clientLinks: [],
     storeProxies: [],
     databases: {},

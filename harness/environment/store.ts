@@ -27,8 +27,6 @@ export interface StartedStore {
   /** Without it, a statement that takes long counts as blocked. */
   lockMonitor?(url: string, signal: AbortSignal): Promise<LockMonitor>;
   readonly statements?: StatementReader;
-  /** Starts a relay that counts round trips for a bench. */
-  counter?(url: string, tls?: ServerTls): Promise<CountingRelay>;
 }
 
 /** The faults that a server supports if Idemproof starts it. A dry run plans with these. */
@@ -54,12 +52,6 @@ export interface LockMonitor extends AsyncDisposable {
   catalogue(): Promise<Catalogue>;
   /** Every wait in the database. */
   waits(): Promise<readonly LockWait[]>;
-}
-
-export interface CountingRelay extends AsyncDisposable {
-  /** The URL of the database through the relay. */
-  readonly url: string;
-  readonly count: number;
 }
 
 /** One server of a store. */

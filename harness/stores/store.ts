@@ -42,6 +42,8 @@ export interface Store extends StartedStore {
   commandCounter?(url: string): Promise<CommandCounter>;
   /** Measures the key records for a bench. Null: `records` of the target file shows that they are elsewhere. */
   growth?(url: string, records: TargetFile["records"]): StoreGrowth | null;
+  /** The size of these tables or keys, for a bench that has found the key records by itself. */
+  sizeOf?(url: string, place: string): Promise<StoreBytes & { readonly records: number }>;
 }
 
 /** Takes the rights that bypass row security from the user of the service. Its disposal gives them back. */

@@ -11,8 +11,8 @@ import type { Volume } from "../report/storage-report.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
 export interface BenchArguments extends EnvironmentChoices {
-  readonly rate: number;
-  readonly duration: number;
+  readonly rate?: number;
+  readonly duration?: number;
   readonly pace: Pace;
   readonly seed?: number;
   readonly volume?: number;
@@ -22,20 +22,16 @@ export interface BenchArguments extends EnvironmentChoices {
   readonly route?: string;
   readonly aa?: boolean;
   readonly threshold?: readonly string[];
-  readonly lateness: number;
+  readonly lateness?: number;
   readonly reportDir: string;
   readonly timeout: number;
   readonly json?: boolean;
   readonly allowHost?: readonly string[];
 }
 
-/** Requests per second. Two cores can send this many while they also run the target and its database. */
-const RATE = 150;
-const SECONDS = 60;
 /** A longer history would not fit into memory. `idemproof load` runs soak tests. */
 const SECONDS_MAX = 3_600;
 const TIMEOUT_MS = 10_000;
-const LATE_MS = 5;
 /** This many records take several gigabytes. */
 const EXPIRED_MAX = 10_000_000;
 const VOLUME_PER_DAY = 1_000_000;
@@ -43,12 +39,15 @@ const RETENTION_DAYS = 1;
 
 export function addBenchOptions(command: Command): Command {
   const withLoad = command
-    .option("--rate <number>", "requests per second of all targets together", upTo(100_000), RATE)
+    .option(
+      "--rate <number>",
+      "requests per second of all targets together (default: a fifth of the measured capacity, up to 150)",
+      upTo(100_000),
+    )
     .option(
       "--duration <time>",
-      "how long to measure; the warm-up adds a tenth of this time; a bare number is seconds",
+      "how long to measure each route, plus a tenth for the warm-up; a bare number is seconds (default: until the intervals are narrow; with --threshold, 60)",
       seconds,
-      SECONDS,
     )
     .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
     .option(
@@ -60,15 +59,14 @@ export function addBenchOptions(command: Command): Command {
     .addOption(
       new Option(
         "--route <route>",
-        "the route of a journey to measure, such as 'POST /orders' (default without operations: the first one with a key)",
+        "the route of a journey to measure, such as 'POST /orders' (default without operations: each one with a key)",
       ).conflicts(["operation", "expired"]),
     )
     .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
     .option(
       "--lateness <time>",
-      "how far Idemproof may fall behind its schedule, at p99; a bare number is milliseconds",
+      "how far Idemproof may fall behind its schedule, at p99; a bare number is milliseconds (default: little beside the measured figures)",
       upToMs(600_000),
-      LATE_MS,
     )
     .option(
       "--timeout <time>",
@@ -115,7 +113,9 @@ export function argumentsAgain(paths: readonly string[], options: BenchArguments
   const { rate, duration, pace, volume, retention, expired, operation, aa, threshold = [] } = options;
   return [
     ...paths,
-    ...["--rate", String(rate), "--duration", String(duration), "--pace", pace, "--seed", String(seed)],
+    ...(rate === undefined ? [] : ["--rate", String(rate)]),
+    ...(duration === undefined ? [] : ["--duration", String(duration)]),
+    ...["--pace", pace, "--seed", String(seed)],
     ...(volume === undefined ? [] : ["--volume", `${volume}/day`]),
     ...(retention === undefined ? [] : ["--retention", `${retention}d`]),
     ...(expired === undefined ? [] : ["--expired", String(expired)]),
@@ -124,7 +124,7 @@ export function argumentsAgain(paths: readonly string[], options: BenchArguments
     ...(aa ? ["--aa"] : []),
     ...threshold.flatMap((text) => ["--threshold", text]),
     ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),
-    ...(options.lateness === LATE_MS ? [] : ["--lateness", String(options.lateness)]),
+    ...(options.lateness === undefined ? [] : ["--lateness", String(options.lateness)]),
     ...environmentArguments(options),
   ];
 }

@@ -8,6 +8,7 @@ import { benchMarkdown } from "../report/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "../report/bench-plots.ts";
 import { type BenchReport, benchSchema } from "../report/bench-report.ts";
 import { benchTerminal } from "../report/bench-terminal.ts";
+import { withOwnNames } from "../report/bench-words.ts";
 import { benchPage } from "../report/html/bench-page.tsx";
 import { storagePlot } from "../report/storage-plot.ts";
 
@@ -18,13 +19,14 @@ export function printBench(report: BenchReport, asJson: boolean, directory: stri
 }
 
 export async function writeBench(report: BenchReport, directory: string): Promise<void> {
+  const named = withOwnNames(report);
   await writeReportFiles(directory, {
     "bench.json": jsonOf(report),
     "bench.html": benchPage(report),
     "bench.md": benchMarkdown(report),
-    "percentiles.svg": percentilesPlot(report),
-    "differences.svg": differencesPlot(report),
-    "storage.svg": storagePlot(report),
+    "percentiles.svg": percentilesPlot(named),
+    "differences.svg": differencesPlot(named),
+    "storage.svg": storagePlot(named),
   });
 }
 

@@ -44,19 +44,19 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const thresholds = (options.threshold ?? []).map(thresholdOf);
   const targets = await targetsAt(paths, options);
   for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
-  if (options.expired !== undefined) checkFill(targets);
+  if (options.expired !== undefined) checkFill(targets, options.operation);
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   const seed = options.seed ?? randomInt(SEED_MAX);
   const settings: BenchOptions = {
-    load: { rate: options.rate, durationMs: options.duration * 1000, pace: options.pace, seed },
+    load: { rate: options.rate ?? null, durationMs: scaled(options.duration), pace: options.pace, seed },
     volume: volumeIn(options),
     expired: options.expired ?? null,
     choices: { operation: options.operation, again: options.aa === true },
     thresholds,
-    lateMicrosMax: options.lateness * 1000,
+    lateMicrosMax: scaled(options.lateness),
     backends: backendsOf(options),
     timeoutMs: options.timeout,
     directory,
@@ -67,7 +67,7 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     progress,
   };
   const measuring = targets.some(({ file }) => file.journeys)
-    ? (await import("../route-bench.ts")).benchRoute(targets, options.route, settings)
+    ? (await import("../routes/route-bench.ts")).benchRoutes(targets, options.route, settings)
     : bench(targets, invariants, settings);
   const measured = await measuring.finally(progress.end);
   const report = await saveThenShow(measured, {
@@ -106,7 +106,18 @@ async function targetsAt(
   });
 }
 
-function checkFill(targets: readonly Target[]): void {
+/** Seconds become milliseconds, and milliseconds become microseconds. */
+function scaled(time: number | undefined): number | null {
+  return time === undefined ? null : time * 1000;
+}
+
+function checkFill(targets: readonly Target[], name: string | undefined): void {
+  const chosen = targets.map(({ file: { operations } }) => operations[name ?? Object.keys(operations)[0] ?? ""]);
+  if (chosen.some((operation) => operation?.setup !== undefined))
+    throw new Failure(
+      "usage",
+      "--expired: found an operation with `setup`, expected one without: the load during a cleanup has no known end. Choose another one with --operation",
+    );
   if (targets.some(({ file: { records } }) => records && "fill" in records)) return;
   const where = targets.length === 1 ? "the target file" : "one of the target files";
   throw new Failure(

@@ -2,6 +2,7 @@
 
 import { countOf, machineText, NOTHING } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";
+import { answerOf } from "./answer.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
 import {
   absoluteText,
@@ -12,7 +13,9 @@ import {
   costText,
   countedIn,
   differenceText,
+  firstOfEach,
   generatorText,
+  hasRoutes,
   heldRulesOf,
   loadText,
   measuredIn,
@@ -21,8 +24,10 @@ import {
   ratioText,
   SHOWN_QUANTILES,
   unseenIn,
+  withOwnNames,
 } from "./bench-words.ts";
 import { CLEANUP_HEAD, cleanupRows, cleanupText } from "./cleanup-words.ts";
+import { PRICE_HEAD, priceRemarks, priceRows, priceText, ROUTE_UNITS, routeTable } from "./price-words.ts";
 import {
   PROJECTION_HEAD,
   projectionRows,
@@ -39,13 +44,16 @@ export function benchMarkdown(report: BenchReport): string {
   const remarks = [
     ...report.reasons.map((reason) => `because ${reason}`),
     ...report.targets.flatMap(heldRulesOf),
-    ...[...report.targets.flatMap(unseenIn), ...(report.result === "pass" ? [NO_PROOF] : [])].map(
-      (unseen) => `note: ${unseen}`,
-    ),
+    ...[...unseenIn(report), ...(report.result === "pass" ? [NO_PROOF] : [])].map((unseen) => `note: ${unseen}`),
   ];
   const lines = [
-    `# What idempotency keys cost: ${report.targets.map(({ target }) => target).join(", ")}`,
+    `# What idempotency keys cost: ${firstOfEach(report.targets)
+      .map(({ target }) => target)
+      .join(", ")}`,
     "",
+    cell(answerOf(report).join(" ")),
+    "",
+    ...routes(report.targets),
     `**${report.result}**, ${report.startedAt}, idemproof ${report.version}`,
     "",
     ...remarks.map((remark) => `- ${cell(remark)}`),
@@ -67,17 +75,23 @@ export function benchMarkdown(report: BenchReport): string {
     "",
     "![storage over time](storage.svg)",
     "",
-    ...report.targets.flatMap((target) => targetSection(target, report)),
+    ...withOwnNames(report).targets.flatMap((target) => targetSection(target, report)),
     ...cleanup(report.targets),
     ...thresholds(report),
   ];
   return `${lines.join("\n").trimEnd()}\n`;
 }
 
+function routes(targets: readonly BenchTarget[]): string[] {
+  if (!hasRoutes(targets)) return [];
+  const { head, rows } = routeTable(targets);
+  return [...table(head, rows), `In this table, ${ROUTE_UNITS}.`, ""];
+}
+
 function targetSection(target: BenchTarget, { volume }: BenchReport): string[] {
   const classes = measuredIn(target.classes);
   return [
-    `## ${target.target}`,
+    `## ${cell(target.target)}`,
     "",
     `\`${target.operation}\`, contract ${cell(target.contract)}, ${countOf(target.attempts)} attempts judged: **${target.verdict}**. Compared with ${target.comparedWith}.`,
     "",
@@ -111,6 +125,7 @@ function targetSection(target: BenchTarget, { volume }: BenchReport): string[] {
         ]),
     ),
     ...costs(target),
+    ...priceSection(target),
     ...storageSection(target, volume),
   ];
 }
@@ -123,13 +138,21 @@ function costs(target: BenchTarget): string[] {
     ...(counted.length === 0
       ? []
       : [
-          `Cost of one request, counted by the service's databases (in brackets: the difference to ${target.comparedWith}):`,
+          `Cost of one request, counted at the service's databases (in brackets: the difference to ${target.comparedWith}):`,
           "",
           ...table(
             ["class", ...all.map((cost) => COST_NAMES[cost])],
             counted.map((one) => [one.class, ...all.map((cost) => costText(one, cost))]),
           ),
         ]),
+  ];
+}
+
+function priceSection(target: BenchTarget): string[] {
+  const { price } = target;
+  return [
+    ...(price ? [`The statements of ${cell(priceText(price))}:`, "", ...table(PRICE_HEAD, priceRows(price))] : []),
+    ...priceRemarks(target).flatMap((remark) => [cell(remark), ""]),
   ];
 }
 

@@ -75,6 +75,46 @@ const point = z.strictObject({
   compared: latency.nullable(),
 });
 
+/** What a part of one first use does in the stores. Each figure is the median of all traced requests. */
+const storeWork = z.strictObject({
+  statements: z.number(),
+  roundTrips: z.number(),
+  /** Transactions that wrote. */
+  commits: z.number(),
+  /** For how long the request waited for these statements. */
+  micros: estimate,
+});
+
+/** From the statements of single requests. It leaves out the work inside the process. */
+const keyPrice = z.strictObject({
+  requests: z.int(),
+  /** The tables that hold only key records, or the name of a store without tables. */
+  places: z.array(z.string()),
+  /** The tables that hold the key in the row of the effect. Writing that row counts as the rest. */
+  sharedPlaces: z.array(z.string()),
+  key: storeWork,
+  rest: storeWork,
+});
+
+/** First uses a second, from clients that each send their next request at once. */
+const capacity = z.strictObject({
+  withKeys: z.number(),
+  /** Null without a baseline. */
+  withoutKeys: z.number().nullable(),
+  clients: z.int(),
+  requests: z.int(),
+  /** False: more clients may get more. */
+  isSaturated: z.boolean(),
+});
+
+const load = z.strictObject({
+  /** Requests per second, for all targets together. */
+  rate: z.number(),
+  durationMs: z.number(),
+  pace: z.enum(PACES),
+  blocks: z.int(),
+});
+
 const verdict = z.enum(["pass", "fail", "inconclusive", "skip"]);
 
 const benchTarget = z.strictObject({
@@ -112,6 +152,15 @@ const benchTarget = z.strictObject({
   timeline: z.array(point).optional(),
   /** Why there are no exact costs, or what they leave out. Null if neither applies. */
   costsNote: z.string().nullable(),
+  /** The statements that serve the key. Null if none was found. Left out by older releases, like the next four. */
+  price: keyPrice.nullable().optional(),
+  /** Why there is no price, or null. */
+  priceNote: z.string().nullable().optional(),
+  /** Null with `--rate`, or for the reason in `capacityNote`. */
+  capacity: capacity.nullable().optional(),
+  capacityNote: z.string().nullable().optional(),
+  /** The routes of a journey are measured one after another, each with a load of its own. */
+  load: load.optional(),
   /** The size of key records on disk. Null if it was not measured. */
   storage: storageSchema.nullable(),
   /** Why storage was not measured, or null. */
@@ -139,21 +188,18 @@ export const benchSchema = z.strictObject({
   startedAt: z.string(),
   durationMs: z.number(),
   seed: z.number(),
-  load: z.strictObject({
-    /** Requests per second, for all targets together. */
-    rate: z.number(),
-    durationMs: z.number(),
-    pace: z.enum(PACES),
-    blocks: z.int(),
-  }),
+  /** With several routes: the highest rate, and the sums of the durations and of the blocks. */
+  load,
   machine: machineSchema,
   generator: z.strictObject({
     started: z.int(),
     notStarted: z.int(),
     mostInFlight: z.int(),
     lateMicros: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
-    /** The limit for `lateMicros` at p99. Beyond it the bench is inconclusive. */
+    /** The limit for `lateMicros` at p99. Beyond it the tails are unreliable. */
     lateMicrosMax: z.number(),
+    /** The lateness has made the bench inconclusive. Left out by older releases, in which `lateMicrosMax` decides. */
+    isLate: z.boolean().optional(),
   }),
   /** The volume for which storage is projected. */
   volume: volumeSchema,
@@ -163,6 +209,9 @@ export const benchSchema = z.strictObject({
 
 export type BenchReport = z.output<typeof benchSchema>;
 export type BenchTarget = z.output<typeof benchTarget>;
+export type KeyPrice = z.output<typeof keyPrice>;
+export type StoreWork = z.output<typeof storeWork>;
+export type Capacity = z.output<typeof capacity>;
 export type BenchPoint = z.output<typeof point>;
 export type ClassReport = z.output<typeof benchClass>;
 export type Estimated = z.output<typeof estimate>;

@@ -1,10 +1,11 @@
-/** The bench for the terminal: the classes of each target, then all targets side by side, and the result last. */
+/** The bench for the terminal: the answer, then each target or one table of routes, and the result last. */
 
 import pc from "picocolors";
 import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { printable } from "../../report/reporters/printable.ts";
 import { timeText, type Waited } from "../../report/reporters/terminal/last-line.ts";
+import { answerOf } from "./answer.ts";
 import type { BenchReport, BenchTarget, ClassReport } from "./bench-report.ts";
 import {
   absoluteText,
@@ -15,18 +16,23 @@ import {
   costText,
   countedIn,
   differenceText,
+  firstOfEach,
   generatorText,
+  hasRoutes,
   heldRulesOf,
   loadText,
   measuredIn,
   millis,
   NO_PROOF,
+  nameOf,
   ratioText,
   SHOWN_QUANTILES,
   unseenIn,
 } from "./bench-words.ts";
 import { CLEANUP_HEAD, cleanupRows, cleanupText } from "./cleanup-words.ts";
+import { PRICE_HEAD, priceRemarks, priceRows, priceText, ROUTE_UNITS, routeTable } from "./price-words.ts";
 import {
+  diskTexts,
   PROJECTION_HEAD,
   projectionRows,
   recordText,
@@ -41,17 +47,41 @@ type Colors = ReturnType<typeof pc.createColors>;
 export function benchTerminal(given: BenchReport, color: boolean, waited: Waited = {}): string {
   const report = printable(given);
   const colors = pc.createColors(color);
+  const { targets } = report;
+  const [headline, ...sentences] = answerOf(report);
   const lines = [
+    [colors.bold(headline), ...sentences].join(" "),
+    "",
     `${colors.bold("idemproof bench")}  ${loadText(report)}`,
     colors.dim(generatorText(report)),
     "",
-    ...report.targets.flatMap((target) => targetLines(target, report, colors)),
-    ...cleanupLines(report.targets, colors),
-    ...(report.targets.length > 1 ? sideBySide(report.targets, colors) : []),
+    ...(hasRoutes(targets) ? routeLines(report, colors) : targets.flatMap((one) => targetLines(one, report, colors))),
+    ...cleanupLines(targets, colors),
+    ...(targets.length > 1 && !hasRoutes(targets) ? sideBySide(targets, colors) : []),
     ...thresholdLines(report, colors),
     ...summary(report, waited, colors),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+function routeLines(report: BenchReport, colors: Colors): string[] {
+  const { targets } = report;
+  const { head, rows } = routeTable(targets);
+  const [volume, ...sizes] = diskTexts(report);
+  const remarks = targets.flatMap((target) => {
+    const aside = measuredIn(target.classes).flatMap((one) =>
+      asideText(one) ? `${one.class}: ${asideText(one)}` : [],
+    );
+    return [...aside, ...priceRemarks(target)].map((text) => colors.yellow(`  ${nameOf(target, targets)}: ${text}`));
+  });
+  return [
+    ...table([head, ...rows]),
+    colors.dim(ROUTE_UNITS),
+    ...remarks,
+    "",
+    ...(volume === undefined ? [] : [colors.dim(volume), ...sizes.map((text) => `  ${text}`), ""]),
+    ...firstOfEach(targets).flatMap((target) => violationLines(target, colors)),
+  ];
 }
 
 function targetLines(target: BenchTarget, { volume }: BenchReport, colors: Colors): string[] {
@@ -66,6 +96,7 @@ function targetLines(target: BenchTarget, { volume }: BenchReport, colors: Color
     ...(target.againHoldsZero === null ? [] : [`  ${againText(target.againHoldsZero)}`]),
     "",
     ...costLines(target, colors),
+    ...priceLines(target, colors),
     ...storageLines(target, volume, colors),
     ...violationLines(target, colors),
   ];
@@ -96,7 +127,7 @@ function costLines(target: BenchTarget, colors: Colors): string[] {
       ? []
       : [
           colors.dim(
-            `cost of one request, counted by the service's databases (in brackets: the difference to ${target.comparedWith})`,
+            `cost of one request, counted at the service's databases (in brackets: the difference to ${target.comparedWith})`,
           ),
           ...table([
             ["class", ...costs.map((cost) => COST_NAMES[cost])],
@@ -105,6 +136,15 @@ function costLines(target: BenchTarget, colors: Colors): string[] {
         ]),
     "",
   ];
+}
+
+function priceLines(target: BenchTarget, colors: Colors): string[] {
+  const { price } = target;
+  const lines = [
+    ...(price ? [colors.dim(priceText(price)), ...table([PRICE_HEAD, ...priceRows(price)])] : []),
+    ...priceRemarks(target).map(colors.yellow),
+  ];
+  return lines.length === 0 ? [] : [...lines, ""];
 }
 
 function storageLines({ storage, storageNote }: BenchTarget, volume: BenchReport["volume"], colors: Colors): string[] {
@@ -181,7 +221,7 @@ function summary(report: BenchReport, waited: Waited, colors: Colors): string[] 
   return [
     ...targets.flatMap(heldRulesOf),
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
-    ...[...targets.flatMap(unseenIn), ...(result === "pass" ? [NO_PROOF] : [])].map((unseen) =>
+    ...[...unseenIn(report), ...(result === "pass" ? [NO_PROOF] : [])].map((unseen) =>
       colors.yellow(`note: ${unseen}`),
     ),
     `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${timeText(report, waited)}`,

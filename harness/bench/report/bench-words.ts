@@ -78,8 +78,33 @@ export function asideText(report: ClassReport): string {
   ].join(", ");
 }
 
-export function loadText({ load, seed }: BenchReport): string {
-  return `${load.rate} requests per second for ${load.durationMs / 1000} s, ${load.pace} gaps, ${load.blocks} blocks, seed ${seed}`;
+export function loadText({ load, seed, targets }: BenchReport): string {
+  const seconds = `${Number((load.durationMs / 1000).toFixed(1))} s`;
+  const rate = hasRoutes(targets)
+    ? `one route after another, at up to ${load.rate} requests per second, for ${seconds} in all`
+    : `${load.rate} requests per second for ${seconds}`;
+  return `${rate}, ${load.pace} gaps, ${load.blocks} blocks, seed ${seed}`;
+}
+
+/** Several routes of a target were measured. Each is an entry with the name and the verdict of that target. */
+export function hasRoutes(targets: readonly BenchTarget[]): boolean {
+  return firstOfEach(targets).length < targets.length;
+}
+
+/** One entry for each target. */
+export function firstOfEach(targets: readonly BenchTarget[]): BenchTarget[] {
+  return targets.filter((one, at) => targets.findIndex(({ target }) => target === one.target) === at);
+}
+
+/** What tells an entry from the others. */
+export function nameOf({ target, operation }: BenchTarget, all: readonly BenchTarget[]): string {
+  if (!hasRoutes(all)) return target;
+  return firstOfEach(all).length === 1 ? operation : `${target}: ${operation}`;
+}
+
+/** For pictures and titles, which show only the name of a target. */
+export function withOwnNames(report: BenchReport): BenchReport {
+  return { ...report, targets: report.targets.map((one) => ({ ...one, target: nameOf(one, report.targets) })) };
 }
 
 export function generatorText({ generator: { started, lateMicros, mostInFlight } }: BenchReport): string {
@@ -113,14 +138,27 @@ export function heldRulesOf({ target, rules, verdict }: BenchTarget): string[] {
 }
 
 /** What this bench did not check or could not measure. It is shown with every verdict. */
-export function unseenIn(measured: BenchTarget): string[] {
-  const { target, booksNote, classes } = measured;
+export function unseenIn({ targets, generator }: BenchReport): string[] {
+  const { lateMicros, lateMicrosMax, isLate } = generator;
+  return [
+    ...new Set(targets.flatMap((target) => unseenAt(target, nameOf(target, targets)))),
+    ...(isLate === false && lateMicros.p99 > lateMicrosMax
+      ? [
+          `1 % of the requests started more than ${millis(lateMicros.p99)} ms late, so p99 and max may be that much too high`,
+        ]
+      : []),
+  ];
+}
+
+function unseenAt(measured: BenchTarget, name: string): string[] {
+  const { target, booksNote, capacityNote, classes } = measured;
   const shed = percentText(shedShareOf(shedIn([measured])));
   const hasConflicts = classes.some(({ class: name, left }) => name === "conflict" && left === null);
   return [
     ...(classes.some(isDistortedByShed)
-      ? [`${target} shed ${shed} of the requests, so its latencies include refusals or timeouts: lower --rate`]
+      ? [`${name} shed ${shed} of the requests, so its latencies include refusals or timeouts: lower --rate`]
       : []),
+    ...(capacityNote ? [`the capacity of ${name} is unknown: ${capacityNote}`] : []),
     ...(booksNote === null ? [] : [booksNote]),
     ...(hasConflicts
       ? []

@@ -19,6 +19,17 @@ export function recordText({ tables, sizes }: Storage): string {
   return `size of one key record, measured by the growth of ${tables.join(", ")} (${measured})`;
 }
 
+/** One sentence for each table of key records, which several routes may share. */
+export function diskTexts({ targets, volume }: BenchReport): string[] {
+  const texts = targets.flatMap(({ storage }) => {
+    const [projection] = storage?.projections ?? [];
+    return storage && projection
+      ? `${storage.tables.join(" and ")} would take ${bytesText(projection.plateauBytes)}`
+      : [];
+  });
+  return texts.length === 0 ? [] : [`${volumeAndOptionsText(volume)}:`, ...new Set(texts)];
+}
+
 export const SIZE_HEAD = ["response", "its body", "row", "TOAST", "indexes", "record", "record / body"];
 
 export function sizeRows({ sizes }: Storage): string[][] {
@@ -58,7 +69,7 @@ export function storageRemarks({ tables, parts, sizes, largeLeft, cycle, cycleLe
   const records = sizes.reduce((sum, size) => sum + size.records, 0);
   return [
     "naive: the number of records times the size of a response body",
-    ...(records >= EXACT_RECORDS_MIN
+    ...(records >= EXACT_RECORDS_MIN || sizes.every(({ index }) => index === 0)
       ? []
       : [`only ${records} records were made in time, so the size of the indexes is a rough estimate`]),
     ...(parts <= tables.length

@@ -186,6 +186,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
       "the reports cannot be written at the end",
       "only a threshold is missed",
     ],
+    "the capacity is measured with and without keys",
+    "measures an operation with a setup",
+  ],
+  "harness/bench/routes/route-bench.long": [
+    ["each keyed route gets the price", "stays below the capacity", "fails a route that takes effect twice"],
   ],
   "harness/cli/any-api.long": [
     ['["form"] passes', '["jobs"] passes', '["jobs","xml"] passes'],

@@ -87,7 +87,6 @@ function runningOf({ file }: Target): RunningTarget {
     broker: null,
     statements: null,
     baselineUrls: [],
-    counted: null,
     clientLinks: [],
     storeProxies: [],
     links: { client: "absent", database: "absent", processor: "absent" },

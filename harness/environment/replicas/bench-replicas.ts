@@ -1,19 +1,20 @@
-/** The replicas that a bench starts beside those under load: without the key layer, and with counted round trips. */
+/** The replicas that a bench starts beside those under load: without the key layer, and behind a store proxy. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { Backend } from "../backend.ts";
+import { Failure } from "../../core/fail.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { TargetStart } from "../start/target-command.ts";
-import { type Database, isMain } from "../store.ts";
+import { proxiedRoute } from "../statements/store-proxies.ts";
+import type { Database } from "../store.ts";
 import type { Replica, ReplicaOptions } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
 
-/** One replica with the key layer and one without. Both reach the database through a counter, and run until `end`. */
-export interface CountedReplicas {
+/** One replica with the key layer and one without. They reach their stores through a proxy, which would slow a load. */
+export interface CountedReplicas extends AsyncDisposable {
   readonly url: URL;
   readonly baselineUrl: URL | null;
-  readonly roundTrips: () => number;
-  readonly end: () => Promise<void>;
+  readonly proxy: StoreProxy;
 }
 
 /**
@@ -39,40 +40,43 @@ async function startAgain(
   start: TargetStart,
   shared: Omit<ReplicaOptions, "start">,
   folder: string,
-): Promise<readonly Replica[]> {
+): Promise<readonly [Replica, ...Replica[]]> {
   const logs = join(shared.logs, folder);
   await mkdir(logs, { recursive: true });
   return startReplicas(reaper, { ...shared, logs, start });
 }
 
-/** Null for a server that Idemproof did not start: it may need an encrypted connection, which a counter cannot read. */
+/** A text says why there are none. */
 export async function startCounted(
   reaper: Reaper,
   start: TargetStart,
   shared: Omit<ReplicaOptions, "start">,
   databases: readonly Database[],
-  backend: Backend | undefined,
-): Promise<CountedReplicas | null> {
-  const database = databases.filter(isMain).find(({ store }) => store.counter);
-  if (database?.store.counter === undefined || backend?.kind === "url") return null;
-  const counter = await database.store.counter(database.url, database.tls);
-  const counted = { ...shared, namesOfReplica: () => ({ [database.name]: counter.url }) };
-  const [keyed] = await startAgain(reaper, { ...start, replicas: 1 }, counted, "counted");
-  const [plain] =
-    start.baseline === undefined
-      ? []
-      : await startAgain(reaper, { ...baselineStart(start), replicas: 1 }, counted, "counted-baseline");
-  if (keyed === undefined) throw new Error("one replica was started");
-  let isOver = false;
-  return {
-    url: keyed.url,
-    baselineUrl: plain?.url ?? null,
-    roundTrips: () => counter.count,
-    end: async () => {
-      if (isOver) return;
-      isOver = true;
-      await Promise.all([keyed.kill(), plain?.kill()]);
-      await counter[Symbol.asyncDispose]();
-    },
+): Promise<CountedReplicas | string> {
+  const { proxy, names } = await proxiedRoute(start.storeProxy === false ? [] : databases, {});
+  if (proxy === null) return "Idemproof sees no statement of this service";
+  const proxied = {
+    ...shared,
+    namesOfReplica: (replica: number) => ({ ...shared.namesOfReplica?.(replica), ...names }),
   };
+  const started: Replica[] = [];
+  const startOne = async (one: TargetStart, folder: string): Promise<URL> => {
+    const [replica] = await startAgain(reaper, { ...one, replicas: 1 }, proxied, folder);
+    started.push(replica);
+    return replica.url;
+  };
+  const end = async (): Promise<void> => {
+    await Promise.all(started.map((replica) => replica.kill()));
+    await proxy[Symbol.asyncDispose]();
+  };
+  try {
+    const url = await startOne(start, "counted");
+    const baselineUrl = start.baseline === undefined ? null : await startOne(baselineStart(start), "counted-baseline");
+    let ending: Promise<void> | undefined;
+    return { url, baselineUrl, proxy, [Symbol.asyncDispose]: () => (ending ??= end()) };
+  } catch (error) {
+    await end();
+    if (!(error instanceof Failure) || shared.signal.aborted) throw error;
+    return "the statements are read at one more replica, and that did not start. Its log is in logs/counted";
+  }
 }

@@ -12,6 +12,8 @@ export interface JourneyStep {
   readonly answer: RouteAnswer | undefined;
   /** The headers that hold its key. */
   readonly keyHeaders: readonly string[];
+  /** As it was recorded. */
+  readonly key?: string | undefined;
   /** It has a key or an event id, so a copy that comes after later requests must change nothing either. */
   readonly hasKey: boolean;
   readonly isSigned: boolean;

@@ -41,6 +41,7 @@ export interface ReadyJourneys extends AsyncDisposable {
   readonly transport: Transport;
   /** What the recordings wrote. */
   readonly changes: readonly StateChange[];
+  readonly keyRecords: readonly string[];
   readonly isEffect: (site: string) => boolean;
   /** Each makes the result inconclusive. */
   readonly gaps: readonly string[];
@@ -137,7 +138,8 @@ async function learn(
     const stop = await plays.measure(journey);
     if (stop) throw failure([`journeys.${journey.name}: ${ranOutText(stop)}`, ...gaps]);
   }
-  return { journeys, plays, changes, isEffect: counts, gaps: [...gaps], notes: [...notes] };
+  const keyRecords = recorded.flatMap((one) => one.keyRecords);
+  return { journeys, plays, changes, keyRecords, isEffect: counts, gaps: [...gaps], notes: [...notes] };
 }
 
 export function ranOutText({ step, why }: Stop): string {

@@ -10,6 +10,7 @@ import type { RestorableTarget } from "../../journeys/play/restorable-target.ts"
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
 import { unreadBodies } from "../../journeys/record/request-content.ts";
+import { storedEvidence } from "../../journeys/record/stored-evidence.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
@@ -26,6 +27,8 @@ const LITERAL = /(?<=["'`=])[^\s"'`]{4,200}(?=["'`]|$)/gm;
 export interface RecordedJourney {
   readonly journey: Journey;
   readonly changes: readonly StateChange[];
+  /** The tables whose rows hold a key, and otherwise only a response or bookkeeping. */
+  readonly keyRecords: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -65,7 +68,8 @@ export async function recordTwice(
   const script = scriptOf(pairs, requests.some(({ isSigned }) => isSigned) ? await textsOf(stage, file) : []);
   const steps = pairs.flatMap((one, at) => (script[at] ? stepOf(one, one.other, script[at], file) : []));
   const changes = requests.flatMap(({ before, after }) => target.changes(before, after));
-  return { journey: { name, steps, unit: new Map() }, changes, notes: [...notes] };
+  const { keyRecords } = storedEvidence(requests);
+  return { journey: { name, steps, unit: new Map() }, changes, keyRecords, notes: [...notes] };
 }
 
 function withSkippedIds({ atMs, states }: Checkpoint): Checkpoint {
@@ -104,6 +108,7 @@ function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { sav
     keyHeaders: Object.entries(onceBy === "header" ? request.headers : {}).flatMap(([name, value]) =>
       value.replaceAll('"', "") === key ? name : [],
     ),
+    key,
     hasKey: onceBy !== undefined && key !== undefined,
     isSigned,
     // What changes while a test polls is the work of a job.

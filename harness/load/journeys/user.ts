@@ -46,6 +46,14 @@ export class User {
     return { outcome, is };
   }
 
+  /** A text of the recording, with the values that this user has chosen in its place. */
+  own(recorded: string): string {
+    let text = recorded;
+    for (const [variable, value] of this.#values)
+      if ("recorded" in variable) text = text.replace(variable.recorded, () => value);
+    return text;
+  }
+
   /** Without duplicates and retries. */
   async play(step: JourneyStep, transport: Transport): Promise<Answer> {
     if (step.waitMs > 0) await sleep(step.waitMs);

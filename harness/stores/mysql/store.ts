@@ -33,6 +33,7 @@ export const mysql: Store = {
       `set /*!50708 max_execution_time = ${ms}, */ /*M! max_statement_time = ${ms / 1000}, */ @idemproof = 1`,
   },
   costMeter: async (url) => (await import("./costs.ts")).MysqlCostMeter.open(url),
+  sizeOf: async (...args) => (await import("./table-bytes.ts")).tableSize(...args),
   growth(url, records) {
     const table = records !== undefined && "sql" in records ? /\bfrom\s+`?(\w+)/i.exec(records.sql)?.[1] : undefined;
     if (table === undefined) return null;

@@ -17,3 +17,13 @@ export async function tableBytes(url: string, table: string): Promise<StoreBytes
       .reduce((sum, { pages }) => sum + Number(pages), 0);
   return { row: pagesOf(true) * PAGE_BYTES, index: pagesOf(false) * PAGE_BYTES };
 }
+
+/** `name`: in lower case, as the store proxy has it. */
+export async function tableSize(url: string, name: string): Promise<StoreBytes & { readonly records: number }> {
+  await using session = await MysqlSession.open(url);
+  const tables = (await session.query("show tables")).rows.map((row) => String(Object.values(row)[0]));
+  const table = tables.find((one) => one.toLowerCase() === name);
+  if (table === undefined) return { records: 0, row: 0, index: 0 };
+  const { rows } = await session.query(`select count(*) as records from \`${table}\``);
+  return { records: Number(rows[0]?.["records"]), ...(await tableBytes(url, table)) };
+}

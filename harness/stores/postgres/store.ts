@@ -27,7 +27,6 @@ export const postgres: Store = {
     syntax,
     query: async (...args) => (await import("./query.ts")).readSql(...args),
   },
-  counter: async (...args) => (await import("./round-trip-counter.ts")).RoundTripCounter.open(...args),
   isDurable: async (url) => (await import("./costs.ts")).isDurable(url),
   costMeter: async (...args) => (await import("./costs.ts")).DatabaseCostMeter.open(...args),
 };

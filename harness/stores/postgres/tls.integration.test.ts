@@ -13,7 +13,6 @@ import { likelyFix } from "../../environment/start/likely-fix.ts";
 import { proxiedRoute } from "../../environment/statements/store-proxies.ts";
 import { startPostgres } from "./postgres.ts";
 import type { PostgresServer } from "./postgres-server.ts";
-import { RoundTripCounter } from "./round-trip-counter.ts";
 import { postgres } from "./store.ts";
 
 const reaper = new Reaper();
@@ -54,13 +53,6 @@ test("the store proxy holds and refuses a statement of a client that demands TLS
   proxy?.reopen();
   expect(await failed).toContain("No space left");
   expect((await client.query("select from orders")).rowCount).toBe(0);
-});
-
-test("a bench counts the round trips of a client that demands TLS", async () => {
-  await using counter = await RoundTripCounter.open(server.url, server.tls);
-  await using client = await demanding(counter.url);
-  await client.query("select 1");
-  expect(counter.count).toBe(2);
 });
 
 test("a client that verifies the certificate gets the authority if its URL says so, and advice otherwise", async () => {

@@ -17,6 +17,7 @@ export const redis: Store = {
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   restorable: async (url) => (await import("./restorable.ts")).openRestorable(url),
   commandCounter: async (url) => (await import("./costs.ts")).RedisCounter.open(url),
+  sizeOf: async (...args) => (await import("./memory-bytes.ts")).keyBytes(...args),
   growth(url, records) {
     if (records !== undefined) return null;
     return { name: "Redis", read: async () => (await import("./memory-bytes.ts")).memoryBytes(url) };

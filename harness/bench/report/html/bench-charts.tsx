@@ -5,10 +5,11 @@ import { Chart, type Line, valuesIn } from "../../../load/report/charts/chart.ts
 import { type Axis, largest, latencyAxis, linearAxis, timeAxis } from "../../../load/report/charts/chart-axis.ts";
 import { endOf, Hover, pointsOf } from "../../../load/report/charts/chart-slices.tsx";
 import { rateText } from "../../../load/report/load-words.ts";
+import { microsText } from "../answer.ts";
 import type { BenchClass } from "../bench-class.ts";
 import type { BenchPoint, BenchTarget } from "../bench-report.ts";
 import { measuredIn, millis, signed } from "../bench-words.ts";
-import { classIn, containsZero, microsText } from "./bench-headline.ts";
+import { classIn, containsZero } from "../key-cost.ts";
 
 const LOOKS: Readonly<Record<BenchClass, Omit<Line, "points">>> = {
   baseline: { label: "without a key", look: "dashed" },

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { benchesOnRecord } from "../../../dev/testing/reports-on-record.ts";
+import { answerOf } from "../answer.ts";
 import type { BenchReport, ClassReport } from "../bench-report.ts";
 import { benchTerminal } from "../bench-terminal.ts";
-import { benchHeadline } from "./bench-headline.ts";
 import { benchPage } from "./bench-page.tsx";
 
 const { pass, fail, inconclusive } = benchesOnRecord;
@@ -31,14 +31,14 @@ const late = {
 };
 
 test.each([
-  [/^A key makes a first request 1.7 ms slower$/, pass],
-  [/^A key makes no measurable difference/, noisy],
-  [/^2 operations took effect more than once in check-then-act$/, fail],
+  [/^A new key adds 1.7 ms \(\d+ %\), 2 statements, and 1 commit\.$/, pass],
+  [/^A new key adds no measurable time/, noisy],
+  [/^2 operations took effect more than once in check-then-act\.$/, fail],
   [/^Inconclusive: this run did not measure/, { ...pass, result: "inconclusive" as const, reasons: ["A/A differs"] }],
   [/^Inconclusive: the load generator fell behind/, late],
   [/^[\d.]+ % of the requests were shed/, shedding],
 ])("the first line is %s", (line, report) => {
-  expect(benchHeadline(report)).toMatch(line);
+  expect(answerOf(report)[0]).toMatch(line);
 });
 
 test.each(Object.entries(benchesOnRecord))("a bench of the first release (%s) has a whole page", (_, report) => {

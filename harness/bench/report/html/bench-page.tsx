@@ -5,15 +5,27 @@ import { countOf, machineText, NOTHING } from "../../../load/report/load-words.t
 import type { Cost } from "../../../model/run/cost.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { documentOf } from "../../../report/reporters/html/document.tsx";
-import { dateText, Facts, Figures, Reasons, ResultTop } from "../../../report/reporters/html/page-parts.tsx";
+import { dateText, Facts, Figures, Reasons, ResultTop, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import { readable } from "../../../report/reporters/html/readable.ts";
+import { answerOf, figuresOf, microsText } from "../answer.ts";
 import type { BenchClass } from "../bench-class.ts";
 import type { BenchReport, BenchTarget } from "../bench-report.ts";
 import { percentText, shedIn, shedShareOf } from "../bench-shed.ts";
-import { absoluteText, costText, differenceText, generatorText, loadText, unseenIn } from "../bench-words.ts";
-import { bytesText } from "../storage-words.ts";
+import {
+  absoluteText,
+  costText,
+  differenceText,
+  firstOfEach,
+  generatorText,
+  hasRoutes,
+  loadText,
+  unseenIn,
+  withOwnNames,
+} from "../bench-words.ts";
+import { classIn, medianOf } from "../key-cost.ts";
+import { ROUTE_UNITS, routeTable } from "../price-words.ts";
+import { bytesText, diskTexts } from "../storage-words.ts";
 import { OverheadChart, PercentileChart } from "./bench-charts.tsx";
-import { benchHeadline, classIn, medianOf, microsText } from "./bench-headline.ts";
 import { Costs, Disk, Latencies, OverTime } from "./bench-sections.tsx";
 import { Thresholds, Violations } from "./bench-verdicts.tsx";
 
@@ -22,8 +34,11 @@ const TEXT_CHARACTERS_MAX = 4_000;
 export function benchPage(given: BenchReport): string {
   const report = readable(given, TEXT_CHARACTERS_MAX);
   const { result, targets, thresholds, volume } = report;
-  const name = targets.map(({ target }) => target).join(", ");
-  const headline = benchHeadline(report);
+  const name = firstOfEach(targets)
+    .map(({ target }) => target)
+    .join(", ");
+  const [first, ...sentences] = answerOf(report);
+  const headline = first.slice(0, -1);
   const only = targets.length === 1 ? targets[0] : undefined;
   const links = {
     violations: targets.some(({ violations }) => violations.length > 0) && "Violations",
@@ -45,26 +60,29 @@ export function benchPage(given: BenchReport): string {
           <div class="head">
             <div>
               <h1 class={result === "fail" ? "harm" : ""}>{headline}</h1>
+              {sentences.length > 0 && <p>{sentences.join(" ")}</p>}
               {only && <Medians target={only} />}
             </div>
             {only && <Counts target={only} />}
           </div>
-          <Reasons reasons={[...report.reasons, ...targets.flatMap(unseenIn)]} />
-          {only === undefined ? <SideBySide targets={targets} /> : <Charts target={only} Heading="h2" />}
+          <Reasons reasons={[...report.reasons, ...unseenIn(report)]} />
+          {only && <Charts target={only} Heading="h2" />}
+          {!only && (hasRoutes(targets) ? <Routes report={report} /> : <SideBySide targets={targets} />)}
           <p class="rest">
             <Verdict targets={targets} />
             {only && <DiskLink target={only} />}
           </p>
         </section>
-        <Violations targets={targets} />
+        <Violations targets={firstOfEach(targets)} />
         <Thresholds thresholds={thresholds} />
-        {targets.map((target, index) => {
+        {withOwnNames(report).targets.map((target, index) => {
           const props = { target, idEnd: only ? "" : `-${index}`, titleEnd: only ? "" : `: ${target.target}` };
           return (
             <>
               {only === undefined && (
                 <section id={`target-${index}`}>
                   <h2>{target.target}</h2>
+                  {sentences.length > 0 && <p>{figuresOf([target]).join(" ")}</p>}
                   <Medians target={target} />
                   <Charts target={target} Heading="h3" />
                 </section>
@@ -97,7 +115,7 @@ export function benchPage(given: BenchReport): string {
 }
 
 function Medians({ target }: { target: BenchTarget }): VNode | null {
-  const [first, baseline, replay] = (["first-use", "baseline", "replay"] satisfies BenchClass[]).map((name) => {
+  const [first, baseline] = (["first-use", "baseline"] satisfies BenchClass[]).map((name) => {
     const median = medianOf(target, name);
     return median && microsText(median.absolute.value);
   });
@@ -106,8 +124,6 @@ function Medians({ target }: { target: BenchTarget }): VNode | null {
     <p>
       The median first request takes <strong>{first}</strong> with a key
       {baseline === undefined ? "." : ` and ${baseline} without.`}
-      {replay !== undefined && ` A retry gets the stored response in ${replay}.`}
-      {target.comparedWith !== "baseline" && " To measure the overhead, add a baseline to the target file."}
     </p>
   );
 }
@@ -152,6 +168,25 @@ function Charts({ target, Heading }: { target: BenchTarget; Heading: "h2" | "h3"
         <OverheadChart target={target} />
       </div>
     </div>
+  );
+}
+
+function Routes({ report }: { report: BenchReport }): VNode {
+  const { head, rows } = routeTable(report.targets);
+  const linked = rows.map(([name, ...cells], index) => [
+    <a key="name" href={`#target-${index}`}>
+      {name}
+    </a>,
+    ...cells,
+  ]);
+  const [volume, ...sizes] = diskTexts(report);
+  return (
+    <>
+      <Figures label="Routes" head={head} rows={linked} />
+      <p class="after soft">
+        {sentence(ROUTE_UNITS)} {volume !== undefined && sentence(`${volume} ${sizes.join(", ")}`)}
+      </p>
+    </>
   );
 }
 

@@ -19,6 +19,7 @@ import {
   SHOWN_QUANTILES,
 } from "../bench-words.ts";
 import { CLEANUP_HEAD, cleanupRows, cleanupText } from "../cleanup-words.ts";
+import { PRICE_HEAD, priceRemarks, priceRows, priceText } from "../price-words.ts";
 import type { Projection } from "../storage-report.ts";
 import {
   bytesText,
@@ -99,17 +100,23 @@ export function Latencies({ target, idEnd, titleEnd }: SectionProps): VNode {
 }
 
 export function Costs({ target, idEnd, titleEnd }: SectionProps): VNode {
-  const costs = costsIn(target);
+  const [costs, { price }] = [costsIn(target), target];
   return (
     <section id={`database${idEnd}`}>
       <h2>{`What one request costs the database${titleEnd}`}</h2>
-      {costs.length > 0 && <p>{`Counted by the database. In brackets: the difference to ${target.comparedWith}.`}</p>}
+      {costs.length > 0 && <p>{`Counted at the database. In brackets: the difference to ${target.comparedWith}.`}</p>}
       <Figures
         label={`Costs${titleEnd}`}
         head={["class", ...costs.map((cost) => COST_NAMES[cost])]}
         rows={countedIn(target).map((one) => [one.class, ...costs.map((cost) => costText(one, cost))])}
       />
-      <Notes notes={target.costsNote === null ? [] : [target.costsNote]} />
+      {price && (
+        <>
+          <p class="after soft">{sentence(`the statements of ${priceText(price)}`)}</p>
+          <Figures label={`Price of a key${titleEnd}`} head={PRICE_HEAD} rows={priceRows(price)} />
+        </>
+      )}
+      <Notes notes={[target.costsNote ?? [], priceRemarks(target)].flat()} />
     </section>
   );
 }

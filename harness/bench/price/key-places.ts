@@ -1,0 +1,80 @@
+/**
+ * Where a service keeps a key. A first use and its replay show that: the first use writes the key there, and the
+ * replay looks there. If the service stores only a hash that we do not know, it is the first new row that the replay
+ * looks for.
+ */
+import { createHash } from "node:crypto";
+import { leavesIn } from "../../detect/sample.ts";
+import { isRecordTable, senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { mentions } from "../../store-proxy/held-session.ts";
+import type { TimedStatement } from "./statement-log.ts";
+import type { Trace } from "./tracer.ts";
+
+/** A shorter text is among other values by chance. */
+const CHARACTERS_MIN = 4;
+const ADDS_RECORD = /\b(insert|merge|replace)\b|^(set|hset|hmset|eval|fcall|multi)/;
+
+/** A first use and its replay. */
+export interface KeySample {
+  readonly first: Trace;
+  readonly replay: Trace;
+  readonly key: string;
+  /** The other values in the body of the request. */
+  readonly payload: readonly string[];
+}
+
+/** What the target file or a recording says about a table. */
+export type RoleOf = (table: string) => "record" | "effect" | undefined;
+
+/** A table, or a key of Redis. */
+export interface KeyPlace {
+  readonly name: string;
+  readonly database: string;
+  readonly isTable: boolean;
+  /** Its row is also the effect, as an order with a column for the key is. */
+  readonly isShared: boolean;
+}
+
+export function keyPlacesOf(sample: KeySample, roleOf: RoleOf): readonly KeyPlace[] {
+  const forms = formsOf(sample.key);
+  const writes = sample.first.transactions
+    .flat()
+    .flatMap((one) => one.statement.writes.map((name) => ({ name, by: one })))
+    .filter(({ name, by }) => by.statement.namesKeys || senseOfTable(name) !== "log");
+  const looked = sample.replay.transactions
+    .flat()
+    .flatMap(({ statement }) => [...statement.reads, ...statement.writes]);
+  const isRecord = (name: string): boolean => roleOf(name) === "record" || senseOfTable(name) === "keys";
+  const withKey = writes.filter(({ name, by }) => {
+    if (by.statement.namesKeys) return mentions(name, forms);
+    const signs = [mentions(by.identity, forms), looked.includes(name), isRecord(name)];
+    return signs.filter(Boolean).length >= 2;
+  });
+  const added = writes.filter(({ by }) => ADDS_RECORD.test(by.statement.text));
+  const firstLooked = looked.flatMap((place) => added.find(({ name }) => name === place) ?? []).slice(0, 1);
+  const isShared = (name: string, by: TimedStatement): boolean => {
+    if (by.statement.namesKeys || isRecord(name)) return false;
+    if (roleOf(name) === "effect" || writes.every((one) => one.name === name)) return true;
+    return !isRecordTable(name) && mentions(by.identity, longEnough(sample.payload));
+  };
+  const places = new Map<string, KeyPlace>();
+  for (const { name, by } of withKey.length > 0 ? withKey : firstLooked)
+    if (!places.has(name))
+      places.set(name, { name, database: by.database, isTable: !by.statement.namesKeys, isShared: isShared(name, by) });
+  return [...places.values()];
+}
+
+/** The key, and its usual hashes, in lower case. */
+export function formsOf(key: string): readonly string[] {
+  const hashes = ["sha256", "sha1", "md5"].map((algorithm) => createHash(algorithm).update(key).digest("hex"));
+  return longEnough([key, key.replaceAll("-", ""), ...hashes]);
+}
+
+/** For `KeySample.payload`. */
+export function payloadOf(body: string, key: string): readonly string[] {
+  return leavesIn(body).flatMap(({ value }) => (String(value).includes(key) ? [] : String(value)));
+}
+
+function longEnough(texts: readonly string[]): readonly string[] {
+  return texts.filter(({ length }) => length >= CHARACTERS_MIN).map((text) => text.toLowerCase());
+}

@@ -1,0 +1,56 @@
+/** What a new key costs, from the best evidence of a bench: the baseline, or else the statements that serve the key. */
+import type { Cost } from "../../model/run/cost.ts";
+import type { BenchClass } from "./bench-class.ts";
+import type { BenchTarget, ClassReport, Estimated } from "./bench-report.ts";
+
+export interface KeyCost {
+  /** Microseconds. */
+  readonly time: Estimated;
+  /** Of the time of a request without a key. */
+  readonly share: number;
+  /** It is the time in the stores alone. */
+  readonly isLowerBound: boolean;
+  /** Undefined: not counted. */
+  readonly statements: number | undefined;
+  readonly roundTrips: number | undefined;
+  readonly commits: number | undefined;
+}
+
+export function classIn({ classes }: BenchTarget, name: BenchClass): ClassReport | undefined {
+  return classes.find((one) => one.class === name && one.left === null);
+}
+
+export function medianOf(target: BenchTarget, name: BenchClass): ClassReport["figures"][number] | undefined {
+  return classIn(target, name)?.figures.find(({ quantile }) => quantile === "p50");
+}
+
+export function containsZero({ low, high }: Estimated): boolean {
+  return low <= 0 && high >= 0;
+}
+
+/** Null: there is neither a baseline nor a price. */
+export function keyCostOf(target: BenchTarget): KeyCost | null {
+  const median = medianOf(target, "first-use");
+  const isPaired = target.comparedWith === "baseline";
+  const { key } = target.price ?? {};
+  const time = isPaired ? median?.difference : key?.micros;
+  if (median === undefined || !time) return null;
+  const more = (...names: readonly Cost[]) => (isPaired ? differenceIn(target, names) : undefined);
+  return {
+    time,
+    // The two figures come from different requests. On a busy machine their difference can be near zero.
+    share: time.value / Math.max(median.absolute.value - time.value, median.absolute.value / 10),
+    isLowerBound: !isPaired,
+    statements: more("statements", "redis-commands") ?? key?.statements,
+    roundTrips: key?.roundTrips ?? more("round-trips"),
+    commits: more("commits") ?? key?.commits,
+  };
+}
+
+function differenceIn(target: BenchTarget, names: readonly Cost[]): number | undefined {
+  const { costs, costsOfReference } = classIn(target, "first-use") ?? {};
+  const counted = names.filter((name) => costs?.[name] !== undefined);
+  if (!costs || !costsOfReference || counted.length === 0) return undefined;
+  const difference = counted.reduce((sum, name) => sum + (costs[name] ?? 0) - (costsOfReference[name] ?? 0), 0);
+  return Math.round(difference * 100) / 100;
+}

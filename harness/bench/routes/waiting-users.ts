@@ -1,0 +1,112 @@
+/**
+ * The users of one journey, each before its next step. They play the steps before a route outside of the timing. A user
+ * who has sent one measured route goes on to the next, so all routes together need one journey for each user.
+ */
+import { Failure } from "../../core/fail.ts";
+import { settleAll } from "../../core/settle-all.ts";
+import type { Books } from "../../load/journeys/books.ts";
+import type { Journey, JourneyStep } from "../../load/journeys/journey.ts";
+import { type ReadyJourneys, ranOutText } from "../../load/journeys/ready-journeys.ts";
+import { answerText, User } from "../../load/journeys/user.ts";
+import type { Transport } from "../../load/traffic/transport.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Amount } from "../subject.ts";
+
+/** Users who keep the pauses of a test mostly wait. */
+const AT_ONCE = { busy: 8, pausing: 64 };
+
+interface Parts {
+  readonly ready: ReadyJourneys;
+  readonly transport: Transport;
+  /** Gets each step that a user has played. */
+  readonly books: Books;
+  readonly signal: AbortSignal;
+}
+
+export class WaitingUsers {
+  readonly #steps: readonly JourneyStep[];
+  readonly #parts: Parts;
+  /** For each step, the users who send it next. */
+  readonly #before: readonly User[][];
+  #count = 0;
+
+  constructor({ steps }: Journey, parts: Parts) {
+    this.#steps = steps;
+    this.#parts = parts;
+    this.#before = steps.map(() => []);
+  }
+
+  countAt(step: JourneyStep): number {
+    return this.#queueOf(step).length;
+  }
+
+  take(step: JourneyStep): User | undefined {
+    return this.#queueOf(step).shift();
+  }
+
+  /** For a user that has got the recorded response at this step. */
+  passed(user: User, step: JourneyStep): void {
+    this.#parts.books.of(step).done += 1;
+    this.#before[this.#steps.indexOf(step) + 1]?.push(user);
+  }
+
+  /** Brings the nearest users to the step, and then new ones. Resolves to whether any of them sent a request. */
+  async bringTo(
+    step: JourneyStep,
+    { least, most, withinMs }: Amount,
+    onUser = (): void => undefined,
+  ): Promise<boolean> {
+    const [goal, endAt] = [this.#steps.indexOf(step), performance.now() + withinMs];
+    const had = this.countAt(step);
+    let coming = had;
+    await this.#inParallel(async () => {
+      while (coming < (performance.now() < endAt ? most : least)) {
+        coming += 1;
+        const from = this.#before.findLastIndex((queue, at) => at < goal && queue.length > 0);
+        await this.#play(this.#before[from]?.shift() ?? new User(this.#count++), Math.max(0, from), goal);
+        onUser();
+      }
+    });
+    return goal > 0 && coming > had;
+  }
+
+  /** The sums are exact only for users who have come to the end. Those who have sent nothing need not begin. */
+  async finish(): Promise<void> {
+    await this.#inParallel(async () => {
+      for (const [at, queue] of this.#before.entries())
+        for (let user = queue.shift(); at > 0 && user !== undefined; user = queue.shift())
+          await this.#play(user, at, this.#steps.length);
+    });
+  }
+
+  /** Enters the users who still wait into the books. */
+  abandon(): void {
+    for (const step of this.#steps.slice(1)) this.#parts.books.of(step).unsent += this.#queueOf(step).splice(0).length;
+  }
+
+  async #play(user: User, from: number, until: number): Promise<void> {
+    const { ready, transport, books, signal } = this.#parts;
+    for (const step of this.#steps.slice(from, until)) {
+      signal.throwIfAborted();
+      const answer = await user.play(step, transport);
+      books.of(step)[answer.is === "recorded" ? "done" : "open"] += 1;
+      if (answer.is !== "recorded")
+        throw new Failure(
+          "not-ready",
+          redacted(ranOutText({ step, why: answerText(step, answer) }), ready.stage.secrets),
+        );
+    }
+    this.#before[until]?.push(user);
+  }
+
+  async #inParallel(work: () => Promise<void>): Promise<void> {
+    const hasPauses = this.#steps.some(({ waitMs, awaited }) => waitMs + awaited.length > 0);
+    await settleAll(Array.from({ length: hasPauses ? AT_ONCE.pausing : AT_ONCE.busy }, work));
+  }
+
+  #queueOf(step: JourneyStep): User[] {
+    const queue = this.#before[this.#steps.indexOf(step)];
+    if (queue === undefined) throw new Error(`${step.route} is no step of this journey`);
+    return queue;
+  }
+}

@@ -1,0 +1,32 @@
+/** What a bench measures: an operation of a target file, or a route of a journey. */
+import type { MeasuredOperation } from "./measured-operation.ts";
+import type { Measurements } from "./measurements.ts";
+import type { BenchClass } from "./report/bench-class.ts";
+
+/** After `withinMs`, a subject prepares only what is missing to `least`. */
+export interface Amount {
+  readonly least: number;
+  readonly most: number;
+  readonly withinMs: number;
+}
+
+export interface Subject {
+  readonly operation: MeasuredOperation;
+  readonly measurements: Measurements;
+  /**
+   * Makes what requests of these classes act on, such as users with a full cart. What is left from earlier calls
+   * counts. Resolves to the number of requests that each class can now send.
+   */
+  prepare(classes: readonly BenchClass[], amount: Amount): Promise<number>;
+  /** Sends a request that is judged, and is no sample. Resolves to whether it got the expected response. */
+  sendOne(name: BenchClass): Promise<boolean>;
+}
+
+export function exactly(count: number): Amount {
+  return { least: count, most: count, withinMs: 0 };
+}
+
+/** The classes whose requests each need a new object. `again` repeats the class that it is compared with. */
+export function isNew(name: BenchClass, { comparedWith }: MeasuredOperation): boolean {
+  return ["first-use", "baseline"].includes(name === "again" ? comparedWith : name);
+}
