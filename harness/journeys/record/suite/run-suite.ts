@@ -60,9 +60,10 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
   const subject = `journeys.${name}: \`${suite}\``;
   if (database.url === undefined)
     throw new NoRequests("usage", `${subject} needs PostgreSQL, and the service has none. ${ON_POSTGRES}`);
-  if (running.sandboxNotes?.().includes(NO_SANDBOX)) {
-    const fix = "If this machine has nothing to lose, as in CI, set start.sandbox: false";
-    throw new NoRequests("usage", `${subject} did not run, because ${NO_SANDBOX}. ${fix}`);
+  const risk = riskOf(running);
+  if (risk !== undefined && target.file.start?.sandbox !== false) {
+    const fix = "If nothing there can be lost, as in CI, set start.sandbox: false";
+    throw new NoRequests("usage", `${subject} did not run, because ${risk}. ${fix}`);
   }
   const schema = await schemaDigestOf(database.url);
   // The suite may want the port of the service, and may drop its database.
@@ -88,6 +89,14 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
     ? `the suite ${name} ${hooked.end}, also without the hook. Routes that only its failing tests reach may be missing`
     : `the hook may change the results of the suite ${name}: with it, it ${hooked.end}. Without it, it ${plain.end}`;
   return { ...found, notes: [...notes, note] };
+}
+
+function riskOf({ sandboxNotes, databases, ownServers = [] }: RunningTarget): string | undefined {
+  if (sandboxNotes?.().includes(NO_SANDBOX)) return NO_SANDBOX;
+  const isGiven = (name: string) =>
+    !ownServers.includes(name) || databases[name] === process.env["IDEMPROOF_REDIS_URL"];
+  const given = Object.keys(databases).find(isGiven);
+  return given && `it could empty the ${given} server that you gave to this run`;
 }
 
 async function runCommand(

@@ -6,7 +6,7 @@ import { projectOf } from "./test-files.ts";
 const KEY_NAME = /secret|signing|(jwt|token|session|cookie|auth|app)_?key/i;
 const OF_OTHERS = /stripe|aws|s3|client|webhook|oauth|captcha|github|google/i;
 const IN_ENV_FILE = /^(?:export )?(\w+)\s*=\s*["']?(.*?)["']?\s*$/gm;
-const QUOTED = /(["'])([^"'\s]{3,})\1(?=\W*$)/;
+const QUOTED = /(["'])([^"']{3,})\1(?=\W*$|\W*\s(#|\/\/))/;
 /** Each costs one request for each refused one, until a key has worked. */
 const KEYS_MAX = 5;
 

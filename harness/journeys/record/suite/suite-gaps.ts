@@ -37,7 +37,9 @@ export class SuiteGaps {
     const writers: Writer[] = [];
     for (const [request] of grouped(all, ({ shape }) => shape).values())
       for (const writer of await findWriters(tools, target, [request], isWanted)) {
-        if (writer.problem === undefined || request.answer === "untested") writers.push(writer);
+        // The owner's answer decides what such a route means for the run.
+        if (writer.problem === undefined || request.answer === "untested" || request.answer === "once")
+          writers.push(writer);
         // At a later recording, the route has its own record, which says what it lacks.
         else if (this.#isFirst)
           this.#gaps.push({ route: request.route, reason: redacted(writer.problem, tools.stage.secrets) });

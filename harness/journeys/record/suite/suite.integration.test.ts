@@ -110,8 +110,8 @@ async function run(directory: string, ...flags: string[]) {
 }
 
 test("a race fails on the rows of a test, and the suite reaches nothing of the user's", async () => {
-  let connections = 0;
-  const server = createServer(() => void (connections += 1)).listen(0, "127.0.0.1");
+  const connections: unknown[] = [];
+  const server = createServer((socket) => connections.push(socket.destroy())).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
   const calls = `await new Promise((end) => connect(${(server.address() as AddressInfo).port}, "127.0.0.1").on("error", end).on("connect", end));
@@ -119,7 +119,7 @@ test("a race fails on the rows of a test, and the suite reaches nothing of the u
   const directory = await project(" ", suiteOf(calls));
   const { code, output, routes } = await run(directory);
   expect([code, routes["POST /coupons/:id/use"]?.result], output).toEqual([1, "fail"]);
-  expect(connections).toBe(0);
+  expect(connections).toHaveLength(0);
   expect(await readdir(directory)).not.toContain("written-by-a-test");
 });
 

@@ -11,7 +11,7 @@ import { gapsOf } from "../gaps/gaps.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
-import { allNotes, routeRows, testedLines } from "../route-rows.ts";
+import { allNotes, routeRows } from "../route-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import type { Ending } from "./last-line.ts";
 import { proofLines } from "./proof-terminal.ts";
@@ -59,7 +59,6 @@ function head(report: Report, colors: Colors): string[] {
     titleLine(report, colors),
     watchedText(report),
     ...routeLines({ rows: routeRows(report) }, colors),
-    ...testedLines(report),
     ...obstacleLines(report),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
