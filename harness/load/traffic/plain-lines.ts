@@ -1,6 +1,6 @@
 /**
  * Records the first attempts of one window when they end. A plain success gets one short line, and any other outcome gets
- * the full ones. Full lines for all would take a fifth of the generator's time.
+ * the full ones. The judge reads a short line without building its request.
  */
 import type { Journal } from "../../history/journal.ts";
 import type { Headers, Micros, Outcome, Responded } from "../../model/target/operation.ts";
