@@ -2,6 +2,8 @@
 import { RATE_MAX } from "../load-plan.ts";
 
 const FIRST_RATE = 25;
+/** A journey with pauses is slow at any rate, and a lower start would take minutes. */
+const FIRST_RATE_MIN = 3;
 const RATE_MIN = 0.5;
 /** The search ends when a rate that failed is at most this much above one that held. */
 const PRECISION = 1.04;
@@ -12,9 +14,13 @@ const CONFIRMATIONS_MAX = 8;
 /** `rough`: a short trial while the rate doubles. `unknown`: the load has ended. */
 export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
 
-/** Null: no rate held. A service with a burst allowance holds more in short trials than in the long ones at the end. */
-export async function highestRate(trial: Trial): Promise<number | null> {
-  let rate = await candidateOf(trial);
+/**
+ * Null: no rate held. A service with a burst allowance holds more in short trials than in the long ones at the end.
+ * `journeyMs`: how long one user takes. The search then begins with one user after another, because each user whom a first
+ * overload stops makes the sums less exact.
+ */
+export async function highestRate(trial: Trial, journeyMs = 0): Promise<number | null> {
+  let rate = await candidateOf(trial, rounded(Math.max(FIRST_RATE_MIN, Math.min(FIRST_RATE, 1000 / journeyMs))));
   let held: number | null = null;
   let failed = Infinity;
   for (let count = 0; rate !== null && count < CONFIRMATIONS_MAX; count += 1) {
@@ -29,14 +35,14 @@ export async function highestRate(trial: Trial): Promise<number | null> {
 }
 
 /** A cold cache or a pause of the machine can fail one trial. So the rate that ends the search must fail twice. */
-async function candidateOf(trial: Trial): Promise<number | null> {
+async function candidateOf(trial: Trial, firstRate: number): Promise<number | null> {
   let held = 0;
   let failures: readonly number[] = [];
   for (let count = 0; count < TRIALS_MAX && held < RATE_MAX; count += 1) {
     const failed = Math.min(...failures);
     const isClose = failed <= held * PRECISION || failed <= RATE_MIN;
     if (isClose && failures.filter((one) => one <= failed * PRECISION).length > 1) break;
-    const rate = isClose ? failed : nextRate(held, failed);
+    const rate = count === 0 ? firstRate : isClose ? failed : nextRate(held, failed);
     const result = await trial(rate, failures.length === 0 ? "rough" : "fine");
     if (result === "unknown") return null;
     if (result === "held") held = rate;
@@ -46,7 +52,7 @@ async function candidateOf(trial: Trial): Promise<number | null> {
 }
 
 function nextRate(held: number, failed: number): number {
-  if (failed === Infinity) return Math.min(RATE_MAX, held === 0 ? FIRST_RATE : held * 2);
+  if (failed === Infinity) return Math.min(RATE_MAX, held * 2);
   return rounded(held === 0 ? Math.max(RATE_MIN, failed / 4) : Math.sqrt(held * failed));
 }
 

@@ -25,11 +25,9 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     durationMs,
     rates: [rate, rate],
   });
+  const steadyMs = (): number => Math.min(TRIAL_MS_MAX, LATENCIES_MIN * (clients.usualMs ?? usualMs));
   const trial: Trial = async (rate, kind) => {
-    const neededMs = Math.min(
-      TRIAL_MS_MAX,
-      Math.max((OPERATIONS_MIN / rate) * 1000, LATENCIES_MIN * (clients.usualMs ?? usualMs)),
-    );
+    const neededMs = Math.max(Math.min(TRIAL_MS_MAX, (OPERATIONS_MIN / rate) * 1000), steadyMs());
     const durationMs = Math.max(kind === "confirm" ? confirmMs : TRIAL_MS[kind], neededMs);
     const step = await runOpenStep(load, flat(kind === "confirm" ? kind : "search", rate, durationMs));
     await clients.settled();
@@ -37,7 +35,7 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     if (isHeld(step.measured(meter.began), plan.thresholds)) return "held";
     return (await untilIdle(load, usualMs)).down === null ? "failed" : "unknown";
   };
-  const rate = await highestRate(trial);
+  const rate = await highestRate(trial, clients.usualMs);
   if (rate === null || signal.aborted) return;
   if (load.faults.length > 0) {
     const step = flat("faults", rate * FAULTS.share, FAULTS.durationMs);
@@ -46,7 +44,7 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
   }
   if (!signal.aborted) await load.beforeOverload?.();
   if (signal.aborted) return;
-  const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs);
+  const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs, steadyMs());
   const { from, until } = await runOpenStep(load, flat("overload", rate * OVERLOAD.factor, overloadMs));
   if (signal.aborted) return;
   const watch = new RecoveryWatch(until, latencyLimitOf(plan.thresholds));

@@ -31,6 +31,17 @@ describe("the search", () => {
     expect(found).toBeLessThanOrEqual(100);
   });
 
+  test.each([
+    [undefined, 25],
+    [125, 8],
+    [10_000, 3],
+  ])("of a journey that takes %s ms begins at %s a second", async (journeyMs, first) => {
+    const rates: number[] = [];
+    const found = await highestRate(async (rate) => (rates.push(rate) && rate <= 40 ? "held" : "failed"), journeyMs);
+    expect(rates[0]).toBe(first);
+    expect(found).toBeGreaterThan(38);
+  });
+
   test("finds nothing if no rate holds", async () => expect(await highestRate(async () => "failed")).toBeNull());
 });
 

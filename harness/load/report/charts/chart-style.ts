@@ -44,6 +44,7 @@ h1.result + p { max-width: none; }
 .hover { fill: transparent; }
 .hover:hover { fill: var(--ink); fill-opacity: 0.08; }
 .legend li { display: inline-flex; align-items: center; gap: 6px; margin-inline-end: 14px; font-size: 12px; color: var(--soft); }
+.next ul.legend:last-child { margin-bottom: 12px; }
 .legend svg { flex: none; }
 .pic.routes { max-width: 800px; }
 .pic.percentiles { max-width: 460px; }
