@@ -12,6 +12,7 @@ import {
   costsIn,
   costText,
   countedIn,
+  countedText,
   differenceText,
   firstOfEach,
   generatorText,
@@ -138,7 +139,7 @@ function costs(target: BenchTarget): string[] {
     ...(counted.length === 0
       ? []
       : [
-          `Cost of one request, counted at the service's databases (in brackets: the difference to ${target.comparedWith}):`,
+          `Cost of one request, ${countedText(target)}:`,
           "",
           ...table(
             ["class", ...all.map((cost) => COST_NAMES[cost])],

@@ -15,6 +15,7 @@ import {
   costsIn,
   costText,
   countedIn,
+  countedText,
   differenceText,
   firstOfEach,
   generatorText,
@@ -126,9 +127,7 @@ function costLines(target: BenchTarget, colors: Colors): string[] {
     ...(counted.length === 0
       ? []
       : [
-          colors.dim(
-            `cost of one request, counted at the service's databases (in brackets: the difference to ${target.comparedWith})`,
-          ),
+          colors.dim(`cost of one request, ${countedText(target)}`),
           ...table([
             ["class", ...costs.map((cost) => COST_NAMES[cost])],
             ...counted.map((one) => [one.class, ...costs.map((cost) => costText(one, cost))]),

@@ -121,9 +121,15 @@ export function measuredIn(classes: readonly ClassReport[]): readonly ClassRepor
   return classes.filter(({ left }) => left === null);
 }
 
-/** The classes whose costs were measured. */
-export function countedIn({ classes }: BenchTarget): readonly ClassReport[] {
-  return measuredIn(classes).filter(({ costs }) => costs !== null);
+/** The classes whose costs were measured. A difference to a replay would look like the cost of a key. */
+export function countedIn({ classes, comparedWith }: BenchTarget): readonly ClassReport[] {
+  return measuredIn(classes)
+    .filter(({ costs }) => costs !== null)
+    .map((one) => (comparedWith === "baseline" ? one : { ...one, costsOfReference: null }));
+}
+
+export function countedText({ comparedWith }: BenchTarget): string {
+  return `counted at the service's databases${comparedWith === "baseline" ? " (in brackets: the difference to baseline)" : ""}`;
 }
 
 /** The costs that were measured for at least one class. Not every target has every store. */

@@ -101,6 +101,8 @@ export class MigrationCache {
     if (this.#inputs || !copy) return;
     const note = this.#noteOfInputs(copy);
     const [last, now] = [await readNote(this.#noteOfVariables(copy)), Object.keys(lastingVariables())];
+    // The archives under this name are those of another project.
+    if (last === undefined && this.#scope === undefined) return;
     const before: readonly string[] = Array.isArray(last) ? last : now;
     const names = [...now, ...before].filter((name) => now.includes(name) !== before.includes(name));
     const reason = existsSync(note)

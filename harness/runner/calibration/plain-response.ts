@@ -33,8 +33,10 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
   const ofCall = refusedCallAdvice(stage);
   if (ofCall !== null) return ofCall;
   if (outcome.kind === "responded") {
-    if (stage.target.file.deliveries === undefined)
-      return "check `request`, `success`, and `callers` in the target file";
+    const { deliveries, start } = stage.target.file;
+    const mayLackHeader = start === undefined && [401, 403].includes(outcome.status);
+    if (deliveries === undefined)
+      return `check \`request\`, \`success\`, and \`callers\` in the target file${mayLackHeader ? ", or add --header 'authorization: …' to --url" : ""}`;
     if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
     const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
     return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;

@@ -13,6 +13,7 @@ import {
   costsIn,
   costText,
   countedIn,
+  countedText,
   differenceText,
   measuredIn,
   millis,
@@ -104,7 +105,7 @@ export function Costs({ target, idEnd, titleEnd }: SectionProps): VNode {
   return (
     <section id={`database${idEnd}`}>
       <h2>{`What one request costs the database${titleEnd}`}</h2>
-      {costs.length > 0 && <p>{`Counted at the database. In brackets: the difference to ${target.comparedWith}.`}</p>}
+      {costs.length > 0 && <p>{sentence(countedText(target))}</p>}
       <Figures
         label={`Costs${titleEnd}`}
         head={["class", ...costs.map((cost) => COST_NAMES[cost])]}

@@ -9,7 +9,7 @@ import { findWriters, type Writer } from "../find-writers.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import type { RecordedTest } from "../record-test.ts";
 
-const NO_PAIRS = "a suite shows no race between two routes: a journey with `command` beside it does";
+const NO_PAIRS = "a suite shows no race between two routes: only a journey with `command` tests those";
 
 /** The calls that a mock refused to a request of a suite. The line of its route names them. */
 export const listedCalls = new WeakSet<SeenCall>();
