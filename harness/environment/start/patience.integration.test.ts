@@ -61,7 +61,7 @@ test("a migration that waits for a long statement gets more than its time", asyn
 });
 
 test.each([
-  ["tries a connection again", 'while sleep 0.1; do echo "$(date) try $((n += 1)): no database"; done # ${port}'],
+  ["tries a connection again", 'while sleep 0.3; do echo "$(date) try $((n += 1)): no database"; done # ${port}'],
   ["crashes in a loop", `while true; do ${node('throw new Error("no config")')}; done # \${port}`],
   ["refuses and logs each check", REFUSES],
 ])("a replica that %s gets no more time", async (_, command) => {
