@@ -88,13 +88,13 @@ function partOf(loaded: MeasuredLoad, options: ReportOptions, isOneOfMany: boole
   const { generated, load } = loaded;
   const targets = loaded.targets.map((one, at) => targetReportOf(one, loaded, at, options.volume));
   const late = whyLate(generated.lateness, targets, options.lateMicrosMax);
-  const named = (text: string, { operation } = { ...targets[0] }) => (isOneOfMany ? `${operation}: ${text}` : text);
-  const warnings = loadWarnings(generated, load, late).map((text) => named(text));
+  const named = (text: string, route = ""): string => (isOneOfMany ? `${route}: ${text}` : text);
+  const warnings = loadWarnings(generated, load, late).map((text) => named(text, targets[0]?.operation));
   const thresholds = options.thresholds.flatMap((threshold) => {
     const isSound = warnings.length === 0 && !isTooLateFor(threshold, generated.lateness, options.lateMicrosMax);
     return targets.map((target) => {
       const judged = judgeThreshold(threshold, target, isSound);
-      return { ...judged, reason: named(judged.reason, target) };
+      return { ...judged, reason: named(judged.reason, target.operation) };
     });
   });
   return { targets, thresholds, warnings, isLate: late !== null };
