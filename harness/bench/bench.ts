@@ -27,7 +27,7 @@ import { generate } from "./generator.ts";
 import { withKeyHolders } from "./key-holders.ts";
 import { measuredOperationOf } from "./measured-operation.ts";
 import type { BenchReport } from "./report/bench-report.ts";
-import { classesOf, type Loaded, type SendRound, underLoad } from "./rounds.ts";
+import { classesOf, type Loaded, plannedTimesOf, type SendRound, underLoad } from "./rounds.ts";
 import { scheduleOf } from "./schedule.ts";
 import { TargetBench } from "./target-bench.ts";
 
@@ -141,9 +141,7 @@ function senderTo(benches: readonly TargetBench[], { signal, progress, timeoutMs
       { sender, inFlightMax: inFlightMaxOf(load), signal: AbortSignal.any([signal, loss.signal]), onStart },
     );
     const measured = starts.slice(0, generated.started).filter(({ request }) => request !== null && request.block >= 0);
-    const planned = benches.map((_, index) =>
-      measured.filter(({ target }) => target === index).map(({ at }) => generated.began + at),
-    );
+    const planned = plannedTimesOf(benches, measured, generated);
     return { generated, planned, isCut: lossIn(benches) !== null };
   };
 }

@@ -21,7 +21,7 @@ const PREPARE_MS = 4_000;
 const REFUSED_RATE_MAX = 50;
 
 export interface MeasuredCapacity {
-  /** A text says why there is none. */
+  /** A text says why the capacity is unknown. */
   readonly report: Capacity | string;
   /** Requests a second that the service is taken to manage. */
   readonly rate: number;

@@ -63,6 +63,15 @@ export function classesOf(subjects: readonly Pick<Subject, "operation">[]) {
   return subjects.flatMap(({ operation }, target) => operation.classes.map((name) => ({ target, class: name })));
 }
 
+/** For `Loaded.planned`. `measured`: the counted requests that were started. */
+export function plannedTimesOf(
+  subjects: readonly unknown[],
+  measured: readonly Pick<ScheduledRequest, "target" | "at">[],
+  { began }: Generated,
+): Micros[][] {
+  return subjects.map((_, index) => measured.filter(({ target }) => target === index).map(({ at }) => began + at));
+}
+
 type Sent = Omit<Loaded, "capacities">;
 
 class Rounds {

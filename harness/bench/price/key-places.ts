@@ -3,9 +3,10 @@
  * replay looks there. If the service stores only a hash that we do not know, it is the first new row that the replay
  * looks for.
  */
-import { createHash } from "node:crypto";
+
 import { leavesIn } from "../../detect/sample.ts";
 import { isRecordTable, senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { namesOfKey } from "../../model/target/key-forms.ts";
 import { mentions } from "../../store-proxy/held-session.ts";
 import type { TimedStatement } from "./statement-log.ts";
 import type { Trace } from "./tracer.ts";
@@ -66,8 +67,7 @@ export function keyPlacesOf(sample: KeySample, roleOf: RoleOf): readonly KeyPlac
 
 /** The key, and its usual hashes, in lower case. */
 export function formsOf(key: string): readonly string[] {
-  const hashes = ["sha256", "sha1", "md5"].map((algorithm) => createHash(algorithm).update(key).digest("hex"));
-  return longEnough([key, key.replaceAll("-", ""), ...hashes]);
+  return longEnough(namesOfKey(key));
 }
 
 /** For `KeySample.payload`. */

@@ -13,7 +13,7 @@ import { type BenchOptions, inFlightMaxOf } from "../bench-options.ts";
 import { finishedReport, type MeasuredLoad } from "../finished-report.ts";
 import { generateWith } from "../generator.ts";
 import type { BenchReport } from "../report/bench-report.ts";
-import { type Loaded, type SendRound, underLoad } from "../rounds.ts";
+import { type Loaded, plannedTimesOf, type SendRound, underLoad } from "../rounds.ts";
 import { REPORT_FILES } from "../target-bench.ts";
 import { JourneyTarget } from "./journey-target.ts";
 import type { RouteTraffic } from "./route-traffic.ts";
@@ -93,9 +93,7 @@ function senderTo(members: readonly Member[], { signal, progress }: BenchOptions
       async (request, intended) => members[request.target]?.route.measure(request, intended),
     );
     const measured = schedule.slice(0, generated.started).filter(({ block }) => block >= 0);
-    const planned = members.map((_, index) =>
-      measured.filter(({ target }) => target === index).map(({ at }) => generated.began + at),
-    );
+    const planned = plannedTimesOf(members, measured, generated);
     return { generated, planned, isCut: members.some(({ target }) => target.loss !== null) };
   };
 }

@@ -79,7 +79,7 @@ export class WaitingUsers {
     });
   }
 
-  /** Enters the users who still wait into the books. */
+  /** Counts each waiting user as stopped before its next step. */
   abandon(): void {
     for (const step of this.#steps.slice(1)) this.#parts.books.of(step).unsent += this.#queueOf(step).splice(0).length;
   }
