@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { DAMAGES } from "../model/run/damage.ts";
+import { CELL_STATES, SITUATION_IDS, TRIAL_RESULTS } from "../model/run/scorecard.ts";
 import { TRIAL_FAMILIES } from "../model/run/trial-identity.ts";
 import { reportedSource } from "./reported-trace.ts";
 
@@ -21,6 +22,13 @@ export function testedAmong(routes: readonly ReportedRoute[]): number {
   return routes.filter(({ result, repeat }) => result === "fail" || repeat !== undefined).length;
 }
 
+const reportedCell = z.strictObject({
+  situation: z.enum(SITUATION_IDS),
+  state: z.enum(CELL_STATES).describe("`limit`: not tested, for a stated reason. `impossible`: it cannot occur"),
+  reason: z.string().optional().describe("Why it has no tick, or what its tick leaves out"),
+  trials: z.array(z.strictObject({ name: z.string(), result: z.enum(TRIAL_RESULTS), detail: z.string().optional() })),
+});
+
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
   result: z
@@ -34,6 +42,10 @@ export const reportedRoute = z.strictObject({
     .describe("What the same request does when it comes again. Left out if the run did not see that"),
   status: z.int().optional().describe("The status of that repeat"),
   reason: z.string().optional().describe("Why it does not pass, or what limits its pass"),
+  cells: z
+    .array(reportedCell)
+    .optional()
+    .describe("Its row of the scorecard. Left out by older reports, and for a route to which nothing was sent"),
   isUnreached: z.literal(true).optional().describe("The code has it, and no journey reaches it"),
   operations: z.array(z.string()).describe("Its operations in the target file, or its requests in the journeys"),
   notes: z.array(z.string()).optional().describe("Differences that fail nothing"),

@@ -4,6 +4,7 @@ import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { RouteGap } from "../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../model/run/route-group.ts";
+import { joinedCells } from "../model/run/scorecard.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
 import { routesBeside } from "../model/target/untested.ts";
@@ -73,6 +74,7 @@ export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
     });
     const others = Object.entries(worst).filter(([field]) => !LISTS.some((one) => one === field));
     const key = same.flatMap((one) => (one.key ? [["key", one.key]] : [])).slice(0, 1);
-    return Object.fromEntries([...others, ...key, ...lists]);
+    const cells = joinedCells(same.flatMap((one) => one.cells ?? []));
+    return Object.fromEntries([...others, ...key, ...lists, ...(cells.length > 0 ? [["cells", cells]] : [])]);
   });
 }

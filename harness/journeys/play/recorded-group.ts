@@ -1,6 +1,8 @@
 /** The trials of a route so far, in the form that the history stores and the judge reads. */
+
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { CellGap } from "../../model/run/scorecard.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { rulesOf } from "../../runner/tables/table-rules.ts";
@@ -18,9 +20,10 @@ export interface RouteSoFar {
   readonly trials: readonly RouteTrial[];
   readonly omitted: ReadonlySet<string>;
   readonly missedTrials: ReadonlySet<string>;
+  readonly gaps: readonly CellGap[];
 }
 
-export function groupOf({ name, plays, facts, trials, omitted, missedTrials }: RouteSoFar): RouteGroup {
+export function groupOf({ name, plays, facts, trials, omitted, missedTrials, gaps }: RouteSoFar): RouteGroup {
   const { requests, target, tools } = plays;
   const { file } = tools.stage.target;
   const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
@@ -36,6 +39,7 @@ export function groupOf({ name, plays, facts, trials, omitted, missedTrials }: R
       onceBy: Object.fromEntries(onceBy),
       requests: { ...facts.requests, ...Object.fromEntries(members) },
       missedTrials: [...missedTrials].map((one) => redacted(one, tools.stage.secrets)),
+      gaps: gaps.map((one) => ({ ...one, reason: redacted(one.reason, tools.stage.secrets) })),
       varying: plays.varying,
       varyingWith: plays.varyingWith,
       ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(plays) } }),

@@ -17,6 +17,7 @@
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
+import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { CleanPlays } from "./clean-plays.ts";
@@ -40,6 +41,7 @@ export class RouteRun {
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly missedTrials = new Set<string>();
+  readonly gaps: CellGap[] = [];
   /** The next writing requests of the journey, which may repair what a fault has left. */
   later: readonly FixedRequest[] = [];
   readonly findings: Findings;
@@ -86,6 +88,11 @@ export class RouteRun {
   /** The places that the request writes, and that are logs, caches, or records of keys. */
   get records(): readonly string[] {
     return this.judge.recordsOf(this.record());
+  }
+
+  /** Tells the scorecard why a cell of this route lacks trials. */
+  noteGap(situation: SituationId, kind: CellGap["kind"], reason: string): void {
+    this.gaps.push({ situation, kind, reason });
   }
 
   hasFailed(family: TrialFamily): boolean {

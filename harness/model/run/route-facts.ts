@@ -4,6 +4,7 @@ import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
+import type { CellGap } from "./scorecard.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 import type { TrialIdentity } from "./trial-identity.ts";
 
@@ -37,6 +38,8 @@ export interface RouteFacts {
   readonly requests?: Readonly<Record<string, MemberFacts>>;
   /** The words of the trials whose hold or fault was not reached. */
   readonly missedTrials?: readonly string[];
+  /** Why cells of its scorecard lack trials. Left out by older histories. */
+  readonly gaps?: readonly CellGap[];
   /** A scheduler seems to send it, and so sends it again even after a success. */
   readonly isScheduled?: true;
   /** It is a GET that returns HTML. */

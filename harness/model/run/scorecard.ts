@@ -1,0 +1,65 @@
+/** The scorecard has a row for each route and a column for each situation. A cell gets a tick only from trials. */
+
+/** The columns, in their order, each with its heading and its meaning. */
+export const SITUATIONS = {
+  retry: { title: "retry", meaning: "The same request comes again after its response" },
+  "at-once": { title: "at once", meaning: "A duplicate comes while the request or its job is running" },
+  payload: { title: "payload", meaning: "A used key comes with another payload, object, or route" },
+  user: { title: "user", meaning: "Another user sends the same key" },
+  races: { title: "races", meaning: "The request races with other requests, or events come in another order" },
+  errors: { title: "errors", meaning: "A statement or a call fails, or a response is lost, and the client retries" },
+  crash: { title: "crash", meaning: "A process is killed during the request or its job, and the client retries" },
+  lease: { title: "lease", meaning: "A lease or a lock expires while its owner is paused" },
+} as const;
+
+export type SituationId = keyof typeof SITUATIONS;
+
+export const SITUATION_IDS = Object.keys(SITUATIONS) as [SituationId, ...SituationId[]];
+
+/** The worst first. Their marks are `✗`, `?`, `–`, `✓`, and `·`. Only the first two change the exit code. */
+export const CELL_STATES = ["fail", "undecided", "limit", "pass", "impossible"] as const;
+
+export type CellState = (typeof CELL_STATES)[number];
+
+export const TRIAL_RESULTS = ["right", "failed", "undecided", "not-reached"] as const;
+
+export interface CellTrial {
+  /** What the trial did. */
+  readonly name: string;
+  readonly result: (typeof TRIAL_RESULTS)[number];
+  /** What the clients got, and what was wrong. */
+  readonly detail?: string | undefined;
+}
+
+export interface ScoreCell {
+  readonly situation: SituationId;
+  readonly state: CellState;
+  /** Why it has no tick, or what its tick leaves out. It does not name its route, so equal reasons share a footnote. */
+  readonly reason?: string | undefined;
+  readonly trials: CellTrial[];
+}
+
+/** Why a route lacks trials in a situation. A cell with neither a trial nor a gap is undecided. */
+export interface CellGap {
+  readonly situation: SituationId;
+  /**
+   * - `impossible`: the situation cannot occur. It counts only if the cell has no trial.
+   * - `partial`: a part was left out. The other trials still earn the tick, which gets a footnote.
+   * - `limit`: the cell gets no tick, for a reason that the user has chosen or can accept.
+   * - `undecided`: harm may be hidden, so the run cannot pass.
+   */
+  readonly kind: "impossible" | "partial" | "limit" | "undecided";
+  readonly reason: string;
+  /** The planned trial that was not reached. */
+  readonly trial?: string;
+}
+
+/** One cell for each situation, with the worst state among the rows of one route. */
+export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
+  return SITUATION_IDS.flatMap((situation) => {
+    const same = cells.filter((one) => one.situation === situation);
+    const state = CELL_STATES.find((worst) => same.some((one) => one.state === worst));
+    const reason = same.find((one) => one.state === state && one.reason)?.reason;
+    return state ? { situation, state, ...(reason && { reason }), trials: same.flatMap(({ trials }) => trials) } : [];
+  });
+}
