@@ -11,6 +11,8 @@ import { asOtherUsers, type OfOtherUser, withNewKey, withOtherFields, withUsedKe
 /** A long suite has hundreds of later requests. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
 const UNAUTHORIZED = 401;
+const NO_OWN_KEY = "the client chooses no key";
+const ONE_USER = "the test has one user. Let a second user send the request";
 
 type Effect = "unknown-user" | "refused" | "same" | "other";
 
@@ -33,15 +35,29 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
 
 export const tryOtherPayloads: Phase = async (route) => {
   const { request, run, contract } = route;
-  if (!hasOwnKey(route)) return;
+  if (!hasOwnKey(route)) return run.noteGap("payload", "impossible", NO_OWN_KEY);
   const { name } = request;
   const kind = contract?.fingerprint === "none" ? "repeat" : "variation";
-  for (const other of withOtherFields(request).map((one) => join(route, one))) {
+  const others = withOtherFields(request);
+  const untried: string[] = [];
+  let hasTrial = false;
+  for (const one of others) {
+    const other = join(route, one);
     const effect = await effectAlone(route, other);
     // A key in a field may be unique only together with another field.
     const expects = request.onceBy === "header" ? [[name]] : [[name], [name, other]];
     if (effect === "other") await run.try(sequenceTrial(kind, [name, other], { expects }));
+    else if (effect !== "same") untried.push(one.otherField ?? "");
+    hasTrial ||= effect === "other";
   }
+  if (kind === "repeat") run.noteGap("payload", "limit", "the contract does not compare payloads");
+  else if (untried.length > 0)
+    run.noteGap(
+      "payload",
+      hasTrial ? "partial" : "limit",
+      `no other valid value was found for ${untried.join(", ")}. Let the test send one`,
+    );
+  else if (!hasTrial) run.noteGap("payload", "impossible", "no field changes the effect");
 };
 
 export const tryUsedKeys: Phase = async (route) => {
@@ -53,9 +69,11 @@ export const tryUsedKeys: Phase = async (route) => {
 
 export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   const { request, run, all } = route;
-  if (!hasOwnKey(route) || isShared(route, "caller")) return;
+  if (!hasOwnKey(route)) return run.noteGap("user", "impossible", NO_OWN_KEY);
+  if (isShared(route, "caller")) return run.noteGap("user", "limit", "the contract lets users share their keys");
   const { name } = request;
   const others = asOtherUsers(request, all);
+  if (others.length === 0) return run.noteGap("user", "limit", ONE_USER);
   const effects: Effect[] = [];
   for (const other of others.map((one) => join(route, one))) {
     effects.push(await effectAlone(route, other));
@@ -63,13 +81,12 @@ export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
     if (effects.at(-1) !== "same")
       await run.try(sequenceTrial("variation", [name, other], { expects: [[name], [name, other]] }));
   }
+  if (effects.every((effect) => effect === "same")) return run.noteGap("user", "limit", ONE_USER);
   if (effects.includes("other") || !effects.includes("unknown-user")) return;
   for (const other of others.filter((_, at) => effects[at] === "unknown-user"))
     if (await tryLaterUser(route, other)) return;
-  if (effects.every((effect) => effect === "unknown-user"))
-    run.omitted.add(
-      `the key of ${request.route} was not tried for another user, who gets 401 there. Sign in both users before that request`,
-    );
+  if (!effects.includes("refused"))
+    run.noteGap("user", "limit", "the other user gets 401. Sign in both users before the request");
 }
 
 /** Its client chooses the key, and may change the request. */
