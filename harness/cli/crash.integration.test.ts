@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { leftAfter, TEST_RUN } from "../dev/testing/processes.ts";
 import { inSmallHeap, moduleAt } from "../dev/testing/small-heap.ts";
+import { studioTarget } from "../dev/testing/studio-target.ts";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 
@@ -50,6 +51,36 @@ test.each([
     expect(await left()).toEqual([]);
   },
 );
+
+/** A script for `--import`. It runs `bug` before each trial that follows a confirmed failure. */
+function afterFailure(bug: string): string {
+  return `import { RouteRun } from ${moduleAt("journeys/play/route-run")};
+    import { TrialTraces } from ${moduleAt("runner/trace/trial-traces")};
+    const original = RouteRun.prototype.try;
+    const fail = () => { throw new Error("planted") };
+    RouteRun.prototype.try = function (plan) {
+      if (this.findings.failureCount > 0) { ${bug} }
+      return original.call(this, plan);
+    };`;
+}
+
+test.each([
+  ["an error in a trial and in its trace", "TrialTraces.prototype.addedTo = fail; fail()", 1],
+  ["an uncaught error", "setImmediate(fail)", 5],
+])("%s keeps the failures of a journey in every report", async (_, bug, exitCode) => {
+  const place = await planted(afterFailure(bug));
+  const target = studioTarget("hours", { NODE_OPTIONS: "" });
+  const start = { ...target.start, toxiproxy: false };
+  await writeFile(join(place.directory, "target.yaml"), JSON.stringify({ ...target, start }));
+  const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out"], place);
+  const read = (name: string) => readFile(join(place.directory, "out", name), "utf8");
+  for (const text of [stdout, ...(await Promise.all(["report.md", "report.html", "junit.xml"].map(read)))])
+    expect(text).toContain("changed twice");
+  expect(stdout).toContain("the run failed: planted");
+  expect(stdout).not.toContain("no failure");
+  expect(JSON.parse(await read("report.json"))).toMatchObject({ verdict: "fail", ending: "failed" });
+  expect(code, stderr).toBe(exitCode);
+});
 
 test("an error in the thread that judges a load exits with 5", async () => {
   const place = await planted(`import { isMainThread } from "node:worker_threads"; if (!isMainThread) throw ${ERROR};`);

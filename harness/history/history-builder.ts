@@ -165,6 +165,7 @@ export class HistoryBuilder {
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),
       ending: this.#end?.ending ?? "cut",
+      ...(this.#end?.keepsFailures && { keepsFailures: true }),
       endingMessage: this.#end?.message ?? null,
       clockSetMs: this.#end?.clockSetMs ?? 0,
       lostAt: this.#end?.lostAt ?? null,

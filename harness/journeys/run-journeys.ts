@@ -13,6 +13,7 @@ import { withQuestionedLines } from "./trials/journey-lines.ts";
 import { KeyChecks } from "./trials/keys/key-checks.ts";
 import { unchosenInWords } from "./trials/phases.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
+import { orBareRecord } from "./trials/schedule/bare-record.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
 import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
 import { JourneyRun } from "./trials/schedule/journey-run.ts";
@@ -46,7 +47,9 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     const further = new FurtherEnvironments(journey, isQuick);
     const records = () =>
       journey.listed.map((route) =>
-        withQuestionedLines(traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey)), route.run),
+        orBareRecord(route.run, () =>
+          withQuestionedLines(traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey)), route.run),
+        ),
       );
     let isSaved = false;
     const save = (own: readonly RouteGroup[]): void => {

@@ -62,7 +62,7 @@ export function judgeQuietly(recorded: RunHistory, invariants: readonly Invarian
   const result = combine(reasons.length > 0 ? [...results, "inconclusive"] : results);
   const isClockSet = Math.abs(history.clockSetMs) > CLOCK_SET_MS_MAX;
   if (result === "fail" && isClockSet) reasons.push(clockReason(history));
-  const isUnreliable = history.hasGaps || history.ending === "failed" || isClockSet;
+  const isUnreliable = history.hasGaps || (history.ending === "failed" && !history.keepsFailures) || isClockSet;
   const verdicts = invariantsOfRun(history.run, invariants).map((invariant) => overall(invariant, scenarios));
   return {
     history,

@@ -10,6 +10,8 @@ import type { Stages } from "./running-order.ts";
 export interface End {
   readonly ending: Ending;
   readonly message: string | null;
+  /** As in the event `ended`. */
+  readonly keepsFailures?: true;
 }
 
 /** If the environment failed, no result counts. Also, a target may exit after its last response. */

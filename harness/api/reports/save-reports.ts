@@ -8,6 +8,8 @@ import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
 
 export const PAGE = "report.html";
+const NO_PAGE =
+  '<!doctype html><p>Idemproof could not write this page. The result is in <a href="report.md">report.md</a>.';
 
 /** `history`: the file that was judged. */
 export async function saveReports(
@@ -18,7 +20,12 @@ export async function saveReports(
 ): Promise<void> {
   // Loading their libraries takes as long as a whole short command, and most commands write no report.
   const { pageOf } = await import("./page.ts");
-  await saveReportsWith(report, directory, await pageOf(report, judgement, history));
+  const page = await pageOf(report, judgement, history).catch(async (error: unknown) => {
+    // The other reports do not need the page.
+    await saveReportsWith(report, directory, NO_PAGE);
+    throw error;
+  });
+  await saveReportsWith(report, directory, page);
 }
 
 export async function saveReportsWith(

@@ -4,8 +4,10 @@
  */
 
 import { join } from "node:path";
+import { bugText, crashed } from "../../core/bug.ts";
 import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
 import { serversIn, urlOf } from "../../environment/backend.ts";
 import { watchWallClock } from "../../environment/machine/wall-clock.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
@@ -90,8 +92,22 @@ async function runOnce(
   await makeLogs(join(options.directory, "logs"));
   const secrets = secretsOf(target.file, serversIn(options.backends ?? {}).flatMap(urlOf));
   const environments = await openEnvironments(target, scenarios, secrets, options);
+  const judged: Judgement[] = [];
+  try {
+    return await recordAndStop(path, { target, scenarios, invariants, environments, secrets, check, judged }, options);
+  } catch (error) {
+    // Minimising and stopping come after the verdict, so a bug there must not hide a failure.
+    const last = judged.at(-1);
+    if (last?.result !== "fail" || error instanceof Failure || options.signal.aborted) throw error;
+    warn(bugText(error));
+    return last;
+  }
+}
+
+async function recordAndStop(path: string, setting: Setting, options: RunOptions): Promise<Judgement> {
+  const { environments } = setting;
   await using _ = stoppedBesideReports(environments, options.signal);
-  const judgement = await record(path, { target, scenarios, invariants, environments, secrets, check }, options);
+  const judgement = await record(path, setting, options);
   if (options.whileUp === undefined) options.progress.step("stopping the servers");
   const all = [environments.first, ...(await environments.others)];
   await options.whileUp?.(judgement, new Map(all.map(([name, environment]) => [name, environment.target])));
@@ -105,12 +121,14 @@ interface Setting {
   readonly environments: Environments;
   readonly secrets: readonly string[];
   readonly check: CheckUndisturbed;
+  /** Gets each judgement as soon as it is made. */
+  readonly judged: Judgement[];
 }
 
 /** Runs the scenarios and judges their history. After repeats it judges again. */
 async function record(
   path: string,
-  { target, scenarios, invariants, environments, secrets, check }: Setting,
+  { target, scenarios, invariants, environments, secrets, check, judged }: Setting,
   given: RunOptions,
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
@@ -151,11 +169,13 @@ async function record(
     isRedisDatabase: found.isRedisDatabase,
   };
   const repeats = new Repeats(stages, { ...options, size });
-  for (let work = () => (options.play ?? runAll)(stages, scenarios, size, options.progress); ; ) {
+  const playing: Stages = [untilCrash(first), ...stages.slice(1).map(untilCrash)];
+  for (let work = () => (options.play ?? runAll)(playing, scenarios, size, options.progress); ; ) {
     await recordToTheEnd(stages, work, clockSetMs, options);
     options.progress.step("judging");
     await journal.written();
     const judgement = await judgedFile(path, invariants, options.progress);
+    judged.push(judgement);
     const next = repeats.after(judgement);
     if (next === null) {
       // The failed trial of a journey has its plan and its trace already.
@@ -171,6 +191,11 @@ async function record(
   }
 }
 
+/** An uncaught error ends the scenarios. The ground truth is still read, because it proves their failures. */
+function untilCrash(stage: Stage): Stage {
+  return { ...stage, signal: manyListeners(AbortSignal.any([stage.signal, crashed])) };
+}
+
 /** Does the work, and records the ground truth and the ending. */
 async function recordToTheEnd(
   stages: Stages,
@@ -181,13 +206,17 @@ async function recordToTheEnd(
   const [first] = stages;
   const lostSince = watchLosses(stages);
   const endMachineWatch = watchMachine(first);
-  const played = await runToTheEnd(stages, work, options);
-  await unlessOverdue(endBackground(stages, options), options.signal).finally(endMachineWatch);
+  let played = await runToTheEnd(stages, work, options);
+  const noteBug = (error: unknown): void => {
+    if (error instanceof Failure || options.signal.aborted) throw error;
+    played = endAfter(error, first);
+  };
+  await unlessOverdue(endBackground(stages, options), options.signal).catch(noteBug).finally(endMachineWatch);
   const backMs = Math.max(...stages.map(comesBackInMs));
   if (backMs > 1_000) options.progress.step("waiting for jobs to come back (work.comesBackMs)", backMs);
   else options.progress.step("waiting until the service stops writing");
-  await unlessOverdue(Promise.all(stages.map((stage) => readGroundTruth(stage))), options.signal);
-  const end = await endingOf(stages, played);
+  await unlessOverdue(Promise.all(stages.map((stage) => readGroundTruth(stage))), options.signal).catch(noteBug);
+  const end = await endingOf(stages, crashed.aborted ? endAfter(crashed.reason, first) : played);
   const lostAt = lostSince();
   const failedRestarts = stages.flatMap(({ name, state }) => (state.hasFailedRestart ? name : []));
   const notes = first.running.sandboxNotes?.() ?? [];
@@ -206,7 +235,7 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
   const count = stages.reduce((sum, { background }) => sum + background.count, 0);
   const leftMs = Math.max(...stages.map(({ background }) => background.leftMs));
   if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`, leftMs);
-  await Promise.all(stages.map((stage) => endClients(stage, signal.aborted)));
+  await Promise.all(stages.map((stage) => endClients(stage, signal.aborted || crashed.aborted)));
 }
 
 /** The stages of a run share its id and its clock. */
@@ -224,7 +253,7 @@ function stageMaker(target: Target, journal: Journal, secrets: readonly string[]
 /** Also after an error, the run reads the ground truth and judges what was recorded. */
 async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }: RunOptions): Promise<End> {
   try {
-    await unlessOverdue(work(), signal);
+    await unlessOverdue(unlessOverdue(work(), crashed), signal);
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };
@@ -232,7 +261,14 @@ async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }
       await Promise.all(stages.map(({ background }) => background.end(true)));
       throw error;
     }
-    const ending = error instanceof Failure && error.code === "target-lost" ? "target-lost" : "failed";
-    return { ending, message: redacted(messageOf(error), stages[0].secrets) };
+    return endAfter(error, stages[0]);
   }
+}
+
+function endAfter(error: unknown, { secrets, target }: Stage): End {
+  const message = redacted(messageOf(error), secrets);
+  if (error instanceof Failure && error.code === "target-lost") return { ending: "target-lost", message };
+  // A control follows each failure of a journey, so a later error cannot have caused it.
+  const keepsFailures = !(error instanceof Failure) || target.file.journeys !== undefined;
+  return { ending: "failed", message, ...(keepsFailures && { keepsFailures }) };
 }

@@ -1,6 +1,7 @@
 /** Runs the parts of a target in turn, and gives their verdict once, however the command ends. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { crashed, outliveCrash } from "../../core/bug.ts";
 import { emptyOf, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
 import { resultOf } from "../../report/reporters/failures/known-text.ts";
 import { withoutPass } from "../../report/without-pass.ts";
@@ -35,6 +36,7 @@ export async function runParts<Part extends PartPlace>(turns: Turns<Part>, obser
   const { parts, directory } = turns;
   const { signal } = observer;
   await removeEarlierReports(parts, directory);
+  using _ = outliveCrash();
   let finished: WholeRun["parts"] | undefined;
   let whole: WholeRun | undefined;
   try {
@@ -48,6 +50,7 @@ export async function runParts<Part extends PartPlace>(turns: Turns<Part>, obser
         // The verdict comes before `run` resolves, since `--keep` waits there.
         onSaved: async (one) => {
           if (finished === undefined) return;
+          crashed.throwIfAborted();
           const ending = signal.aborted ? INTERRUPTED : turns.endsAfter?.(one, part);
           const soFar = wholeOf(parts, finished, ending ?? UNFINISHED);
           if (ending || part === parts.at(-1)) whole = await conclude(soFar, directory, observer);
@@ -55,12 +58,13 @@ export async function runParts<Part extends PartPlace>(turns: Turns<Part>, obser
           else await saveWhole(soFar, directory);
         },
       });
+      crashed.throwIfAborted();
       if (whole !== undefined) return whole;
       signal.throwIfAborted();
     }
     throw new Error("the last part has ended without a report");
   } catch (error) {
-    if (finished === undefined || whole !== undefined) throw error;
+    if (finished === undefined || whole !== undefined) throw crashed.reason ?? error;
     const stopped = wholeOf(parts, finished, signal.aborted ? INTERRUPTED : STOPPED);
     return conclude({ ...stopped, error: signal.aborted ? signal.reason : error }, directory, observer);
   }

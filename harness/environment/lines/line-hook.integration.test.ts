@@ -39,6 +39,13 @@ test.each(["node app.cjs", "python3 app.py"])(
   },
 );
 
+test("a hook whose environment has ended is not loaded", async () => {
+  const reaper = new Reaper();
+  using hook = await LineHook.add(reaper, await temporaryFiles(FILES), "senders");
+  await reaper[Symbol.asyncDispose]();
+  expect(hook.isLoaded).toBe(false);
+});
+
 test("a worker that could not load the hook starts again without it", async () => {
   const directory = await temporaryFiles(FILES);
   const warnings: string[] = [];

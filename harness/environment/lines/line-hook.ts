@@ -57,9 +57,14 @@ export class LineHook implements Disposable {
     this.#roots = [join(base, this.root, "/"), join(this.root, "/")];
   }
 
-  /** False: the service is written in another language, or its command sets the variables anew. */
+  /** False: the service is written in another language, its command sets the variables anew, or its environment has ended. */
   get isLoaded(): boolean {
-    return readdirSync(join(this.#directory, "loaded")).length > 0;
+    try {
+      return readdirSync(join(this.#directory, "loaded")).length > 0;
+    } catch {
+      // The reaper removes the folder with its environment, which may end before its trials are written to the history.
+      return false;
+    }
   }
 
   /** Each process sees it at its next request, statement, or call. */

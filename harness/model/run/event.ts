@@ -418,6 +418,8 @@ export type Event =
       readonly at: Micros;
       readonly ending: Ending;
       readonly message: string | null;
+      /** Only with `failed`: Idemproof itself stopped while the environment was intact, so the violations so far count. */
+      readonly keepsFailures?: true;
       /** By how much the machine's wall clock was changed during the run, in milliseconds. Left out: unknown. */
       readonly clockSetMs?: number;
       /**

@@ -227,6 +227,8 @@ export interface RunHistory {
   /** `cut`: the history ends before the run does. */
   readonly ending: Ending | "cut";
   readonly endingMessage: string | null;
+  /** The run has failed for a reason that cannot have caused its violations. */
+  readonly keepsFailures?: true;
   /** By how much the machine's wall clock was changed during the run. */
   readonly clockSetMs: number;
   /** Since when a part of the environment was missing. Null: none was, or this is unknown. */

@@ -11,6 +11,7 @@ import { TrialTraces } from "../../../runner/trace/trial-traces.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { RestorableTarget } from "../../play/restorable-target.ts";
 import { phasesUpTo, TIERS } from "../phases.ts";
+import { orBareRecord } from "./bare-record.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { recordOf } from "./route-record.ts";
@@ -86,7 +87,7 @@ export class FurtherEnvironments {
     const records = () =>
       routes.flatMap((one) =>
         one.run.trials.length + one.run.omitted.size + one.run.missedTrials.size > 0
-          ? traces.addedTo(recordOf(journey, one))
+          ? orBareRecord(one.run, () => traces.addedTo(recordOf(journey, one)))
           : [],
       );
     this.#records.set(journey, records);
