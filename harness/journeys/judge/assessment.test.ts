@@ -5,8 +5,8 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { reviewTrial } from "./route-judge.ts";
-import { routeObstacles } from "./route-notes.ts";
 import { routeTallies } from "./route-tallies.ts";
+import { routeObstacles } from "./scorecard.ts";
 
 const order = () => row("orders", { total: "30" });
 const item = () => row("items", { price: "30" });

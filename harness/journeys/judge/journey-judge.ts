@@ -13,18 +13,22 @@
  * assessment.ts runs the steps and keeps the mildest result. To change what fails, change a rule in policy.ts or in
  * response-policy.ts. The folder is pure: it uses no clock, network, or file, so it can judge an old history.
  *
+ * scorecard.ts then sorts the trials into the cells of the route. A cell without a right trial never gets a tick.
+ *
  * This file answers the shared judge after the run. route-judge.ts answers `play/` during the run.
  */
+
 import { extended } from "../../judge/extended.ts";
 import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { isRouteGroup } from "../../model/run/route-group.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
-import { routeFootprints, routeObstacles } from "./route-notes.ts";
+import { routeFootprints } from "./route-notes.ts";
 import { routePlaces } from "./route-places.ts";
 import { assessmentsOf, routeTallies } from "./route-tallies.ts";
 import { routeProof } from "./route-violation.ts";
+import { routeObstacles } from "./scorecard.ts";
 
 const journeyJudge: JourneyJudge = {
   tallies: (group) => new Map(routeTallies(group)),
@@ -36,7 +40,10 @@ const journeyJudge: JourneyJudge = {
     const found = assessmentsOf(group).get(trial);
     return found && routeProof(group, trial, found, harm);
   },
-  obstacles: routeObstacles,
+  obstacles: (group) => [
+    ...routeObstacles(group),
+    ...(group.restored.lostRoutes ?? []).map(({ route, reason }) => `${route}: ${reason}`),
+  ],
   footprints: routeFootprints,
   repeatQuestions: routeQuestions,
   callQuestions,

@@ -5,7 +5,7 @@ import { isWrong } from "./assessment.ts";
 import { assessmentsOf } from "./route-tallies.ts";
 
 /** Such as `after POST /orders with a kill, the work stays unfinished in jobs`. */
-export function unfinishedWorkOf(group: RouteGroup): string | undefined {
+function unfinishedWorkOf(group: RouteGroup): string | undefined {
   const [trial] = [...assessmentsOf(group)].find(([{ end }, found]) => end.storedIn && isWrong(found)) ?? [];
   return trial && `after ${trial.words}, the work stays unfinished in ${trial.end.storedIn}`;
 }

@@ -1,36 +1,14 @@
-/** What a reader must know about a route beside its failures and questions: its notes, and what was not tested. */
+/** What a reader must know about a route beside its failures and questions. */
 
 import { grouped } from "../../core/grouped.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
-import { isExtraRow, isListedIn, isSurplus } from "./differences.ts";
-import { unfinishedWorkOf } from "./recovery-question.ts";
+import { isExtraRow, isListedIn } from "./differences.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
-import { assessmentsOf, countedTrials, routeLineOf } from "./route-tallies.ts";
-
-/** It has the same words for each route, so a report has it once. */
-const UNFINISHED = "the run ended before its last trial. The line of each route says which trials it has had";
-
-/** Why the route cannot pass. */
-export function routeObstacles(group: RouteGroup): readonly string[] {
-  const { name, obstacles, restored } = group;
-  const accept = `To accept that, add \`${routeLineOf(group, "untested")}\``;
-  const isOpen = restored.notTested !== undefined && restored.answer !== "untested";
-  const [slow] = [...assessmentsOf(group)].find(([{ end }, found]) => end.slowPoll && isWrong(found)) ?? [];
-  const ofRecovery = `the recovery after ${slow?.words} was not tested, because ${slow?.end.slowPoll} runs too seldom. Shorten its interval, or give it as work.comesBackMs`;
-  const unfinished = unfinishedWorkOf(group);
-  return [
-    ...obstacles,
-    ...(isOpen
-      ? [restored.isUnfinished ? UNFINISHED : `${name} was not tested: ${restored.notTested}. ${accept}`]
-      : []),
-    ...(slow ? [ofRecovery] : []),
-    ...(unfinished ? [`${unfinished}. Give the time that a sweep may need as work.comesBackMs`] : []),
-  ];
-}
+import { assessmentsOf } from "./route-tallies.ts";
 
 export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] {
   const all = writesOfRequest(group);
@@ -71,7 +49,7 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
   });
   const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
   return {
-    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group), ...unconfirmed(group)],
+    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group)],
     serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? text : [])),
   };
 }
@@ -94,14 +72,4 @@ function halfDone(group: RouteGroup): readonly string[] {
   return [
     `after ${trial.words}, the client gets an error, but ${rowsIn(trial.end.beforeRetry)} of ${due} rows are deleted or changed. The work stays half done until a retry`,
   ];
-}
-
-function unconfirmed(group: RouteGroup): readonly string[] {
-  const wrong = [...assessmentsOf(group)].filter(([, found]) => isWrong(found));
-  if (wrong.some(([{ end }]) => end.isSecondPlay) || countedTrials(group).some(([, found]) => isWrong(found)))
-    return [];
-  // What was only missing has come during the longer waits of the second play.
-  const [trial] =
-    wrong.find(([, found]) => found.differences.some((one) => one.level !== "note" && isSurplus(one.difference))) ?? [];
-  return trial ? [`${trial.words} looked wrong once, and was right when it was played again`] : [];
 }

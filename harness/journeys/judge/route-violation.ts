@@ -21,7 +21,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, found: Asse
   );
   const state = worst && amountsOf(worst, found);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
-  const { withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
+  const { frequency, withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
@@ -29,6 +29,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, found: Asse
     also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
+    frequency && `It does not happen each time: ${frequency.failed} of ${frequency.tries} plays showed it`,
     withoutHolding && withoutDelayText(withoutHolding),
     // A held request may block its whole process, so one replica proves nothing about a race.
     needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",

@@ -65,6 +65,7 @@ export class CleanPlays implements PlaySetting {
   quietMs = QUIET_MS;
   restoring: RestoreOptions = {};
   isEntrance = false;
+  lastControl: Play | undefined;
   /** Slower polls had no work in the recording, so only a patient play waits for them. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
@@ -216,6 +217,7 @@ export class CleanPlays implements PlaySetting {
       (one) => one.send([this.main.name], replica),
       options,
     );
+    this.lastControl = play;
     await this.target.jobs.untilDone();
     await this.target.settle(this.quietMs);
     let isEqual = false;

@@ -9,8 +9,6 @@ import { membersIn } from "../../plan/trials/trial-steps.ts";
 
 /** One cause leaves many different states. So many are confirmed for each family of trials. */
 const FAILURES_MAX = 3;
-/** A busy machine makes fewer trials miss their job. */
-const MISSED_JOBS_MIN = 4;
 /** Their requests differ, and each is sent once. */
 const WITHOUT_REPEAT: readonly TrialFamily[] = ["job-race", "route-race", "pair-race", "limit", "order"];
 
@@ -31,21 +29,10 @@ export class Findings {
   /** The numbers of effects after which an error has ended the request as a kill would. */
   readonly stops = new Set<number>();
   readonly #seen: { readonly family: string; readonly review: TrialReview }[] = [];
-  readonly #inJob = { reached: 0, missed: 0 };
   #failures: FailedPlan[] = [];
 
   get failureCount(): number {
     return this.#failures.length;
-  }
-
-  /** Most holds and faults did not reach the job, so it is not tested. */
-  get hasMissedJob(): boolean {
-    const { reached, missed } = this.#inJob;
-    return missed >= MISSED_JOBS_MIN && missed > reached;
-  }
-
-  noteTry(plan: TrialPlan, isReached: boolean): void {
-    if (isInJob(plan)) this.#inJob[isReached ? "reached" : "missed"] += 1;
   }
 
   /** An earlier trial of its family has ended like this. */

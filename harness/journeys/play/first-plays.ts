@@ -8,6 +8,7 @@ import type { CleanPlays } from "./clean-plays.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
 import type { FixedRequest, Play } from "./play.ts";
+import { isSamePoint } from "./point-names.ts";
 import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
 
 /** Late work gets this much more time than its longest pause so far. */
@@ -73,11 +74,12 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   if (beforeJobs && first.isPolled) first.play.end.beforeJobs = beforeJobs;
   else delete first.play.end.beforeJobs;
   // A cache saves the second play some statements, and a timer may have added some.
-  const idOf = ({ at }: HeardPoint): string => JSON.stringify(at.statement);
-  const usual = new Set(first.points.map(idOf));
+  const isUsual = ({ at }: HeardPoint): boolean => first.points.some((one) => isSamePoint(one.at, at));
+  const hasEffect = ({ at }: HeardPoint): boolean =>
+    at.kind !== "read" && changes.some(({ place }) => place === at.place);
   plays.keep(
     first.play,
-    second.points.filter((point) => usual.has(idOf(point))),
+    second.points.filter((point) => isUsual(point) || hasEffect(point)),
   );
   plays.replicas = plays.tools.stage.running.urls.length;
   // Only the first replica may know the session.

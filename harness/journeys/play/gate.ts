@@ -2,6 +2,7 @@
  * Every statement and call of a service passes here while its trials run on checkpoints. The gate knows when the
  * service is at work, stops it for a restore, and holds or fails one chosen point.
  */
+
 import type { Passage } from "../../environment/dependencies/call-faults.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
@@ -15,6 +16,7 @@ import { namesQueue } from "../../stores/list.ts";
 import type { HeardPoint } from "../trials/plans/route-plans.ts";
 import { JobPace, type Process } from "./job-pace.ts";
 import { OpenWrites } from "./open-writes.ts";
+import { isSamePoint, outlineOf } from "./point-names.ts";
 import { type Polls, tablesOf } from "./polls.ts";
 
 /** A statement or a transaction that is silent for this long is stuck. */
@@ -39,6 +41,7 @@ interface Flight {
   readonly at: number;
   /** Undefined: it is a poll. */
   readonly statement: Numbered | undefined;
+  readonly outline: Numbered | undefined;
 }
 
 export class Gate implements Disposable {
@@ -175,6 +178,8 @@ export class Gate implements Disposable {
       if (typeof process === "string") this.#consumers.add(process);
       return "go";
     }
+    // The late writes of two duplicates can look like a poll. A trial must still reach that statement.
+    const isAwaited = !statement.namesKeys && this.#trap?.at.statement?.name === passing.name;
     const isPoll = this.#polls.has(pollNameOf(passing));
     const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
@@ -188,7 +193,13 @@ export class Gate implements Disposable {
     const name = statement.namesKeys ? statement.text.replace(/(sha)? .*/s, "") : passing.name;
     const isOfQueue =
       this.#consumers.has(process) && statement.namesKeys && namesQueue([...statement.reads, ...statement.writes]);
-    return this.#begin(session, process, isPoll ? undefined : isOfQueue ? name + OF_QUEUE : name);
+    if (isPoll && !isAwaited) return this.#begin(session, process);
+    return this.#begin(
+      session,
+      process,
+      isOfQueue ? name + OF_QUEUE : name,
+      outlineOf(passing, this.#writes.tablesOf(session)),
+    );
   }
 
   #isTurnOf(process: Process): boolean {
@@ -231,22 +242,31 @@ export class Gate implements Disposable {
     return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
   }
 
-  #begin(source: HeldSession | SeenCall, process: Process, name: string | undefined): Promise<Action> {
-    const statement = name === undefined ? undefined : { name, nth: (this.#counts.get(name) ?? 0) + 1 };
+  #begin(source: HeldSession | SeenCall, process: Process, name?: string, outline?: string): Promise<Action> {
+    const statement = this.#numbered(name);
     if (statement) {
-      this.#counts.set(statement.name, statement.nth);
       if (this.#requests === 0) this.longestPauseMs = Math.max(this.longestPauseMs, this.silentMs);
       this.touch();
     }
-    const flight = { process, at: performance.now(), statement };
+    const flight = { process, at: performance.now(), statement, outline: this.#numbered(outline) };
     this.#flights.set(source, flight);
     return this.#pass(source, flight, false);
   }
 
-  async #pass(source: HeldSession | SeenCall, { statement, process }: Flight, isAfter: boolean): Promise<Action> {
+  #numbered(name: string | undefined): Numbered | undefined {
+    if (name === undefined) return undefined;
+    const nth = (this.#counts.get(name) ?? 0) + 1;
+    this.#counts.set(name, nth);
+    return { name, nth };
+  }
+
+  async #pass(
+    source: HeldSession | SeenCall,
+    { statement, outline, process }: Flight,
+    isAfter: boolean,
+  ): Promise<Action> {
     const trap = this.#trap;
-    const due = trap?.isAfter === isAfter ? trap.at.statement : undefined;
-    const isDue = due && due.name === statement?.name && due.nth === statement.nth;
+    const isDue = trap?.isAfter === isAfter && isSamePoint(trap.at, { statement, outline });
     let action: Action = "go";
     if (trap && isDue) {
       this.#trap = undefined;
@@ -265,7 +285,7 @@ export class Gate implements Disposable {
     this.touch();
   }
 
-  #hear({ statement, process }: Flight, point: HeardPoint): void {
+  #hear({ statement, outline, process }: Flight, point: HeardPoint): void {
     if (statement === undefined) return;
     const isLate = this.#requests === 0 || this.job.worker !== undefined || this.#consumers.has(process);
     // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
@@ -274,7 +294,10 @@ export class Gate implements Disposable {
     const alike = this.heard.filter(
       ({ at }) => at.kind === kind && at.place === place && Boolean(at.isLate) === isLate,
     );
-    this.heard.push({ ...point, at: { ...point.at, statement, nth: alike.length + 1, ...(isLate && { isLate }) } });
+    this.heard.push({
+      ...point,
+      at: { ...point.at, statement, ...(outline && { outline }), nth: alike.length + 1, ...(isLate && { isLate }) },
+    });
   }
 }
 

@@ -13,6 +13,10 @@ export class OpenWrites {
     return this.#changed.has(session);
   }
 
+  tablesOf(session: HeldSession): readonly string[] {
+    return this.#changed.get(session)?.tables ?? [];
+  }
+
   noteFailure(session: HeldSession): void {
     if (!session.isInTransaction) this.#changed.delete(session);
   }

@@ -149,8 +149,8 @@ class SetTrap {
   /** Call it after the response. False: the work has ended without the point. */
   async untilSprung(): Promise<boolean> {
     const { target, quietMs } = this.#play.setting;
-    const isOver = () =>
-      this.#at.isLate ? target.isSettled(quietMs + LATE_MS, POLL_MS_MAX) : target.isSettled(quietMs);
+    // On a busy machine, a clean play may have taken a late point for a step of the request.
+    const isOver = () => target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0);
     await until(() => this.#sprung !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
     this.disarm();
     return (await this.#sprung) !== undefined;

@@ -72,6 +72,8 @@ export class Play {
   isDoubtful = false;
   /** By column: was its time a stamp of the past when it first aged? Otherwise it was a deadline. */
   readonly agedTimes = new Map<string, boolean>();
+  /** The sites that differed at any look, also if a later look found them right. */
+  readonly sitesOnTheWay = new Set<string>();
   readonly #members = new Map<string, Member>();
 
   constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint) {

@@ -19,11 +19,10 @@ export interface RouteSoFar {
   /** Without the clean ones. */
   readonly trials: readonly RouteTrial[];
   readonly omitted: ReadonlySet<string>;
-  readonly missedTrials: ReadonlySet<string>;
   readonly gaps: readonly CellGap[];
 }
 
-export function groupOf({ name, plays, facts, trials, omitted, missedTrials, gaps }: RouteSoFar): RouteGroup {
+export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFar): RouteGroup {
   const { requests, target, tools } = plays;
   const { file } = tools.stage.target;
   const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
@@ -38,8 +37,8 @@ export function groupOf({ name, plays, facts, trials, omitted, missedTrials, gap
       ...facts,
       onceBy: Object.fromEntries(onceBy),
       requests: { ...facts.requests, ...Object.fromEntries(members) },
-      missedTrials: [...missedTrials].map((one) => redacted(one, tools.stage.secrets)),
-      gaps: gaps.map((one) => ({ ...one, reason: redacted(one.reason, tools.stage.secrets) })),
+      missedTrials: [...new Set(gaps.flatMap(({ trial }) => trial ?? []))],
+      gaps: [...gaps],
       varying: plays.varying,
       varyingWith: plays.varyingWith,
       ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(plays) } }),

@@ -20,6 +20,8 @@ import type { RouteJudge } from "../../model/run/route-judge.ts";
 import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { missedGap } from "../../model/run/trial-situation.ts";
+import { redacted } from "../../model/target/secrets.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { control } from "./control.ts";
 import { isWrong } from "./ending/ending.ts";
@@ -27,12 +29,11 @@ import { explainFailure } from "./explain-failure.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { learnKeptTimes } from "./kept-times.ts";
 import type { FixedRequest, Play } from "./play.ts";
+import { reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
+import { hasRecovered, secondPlay } from "./second-play.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
-
-/** A burst can miss its race. */
-const SECOND_PLAYS = { burst: 8, other: 2 };
 
 export class RouteRun {
   readonly plays: CleanPlays;
@@ -40,7 +41,6 @@ export class RouteRun {
   /** Without the clean ones. */
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
-  readonly missedTrials = new Set<string>();
   readonly gaps: CellGap[] = [];
   /** The next writing requests of the journey, which may repair what a fault has left. */
   later: readonly FixedRequest[] = [];
@@ -69,7 +69,7 @@ export class RouteRun {
     const record = earlier.record();
     this.trials = [...trialsApart(record)];
     this.facts.requests = { ...record.restored.requests };
-    for (const words of earlier.missedTrials) this.missedTrials.add(words);
+    this.gaps.push(...earlier.gaps);
     for (const text of earlier.omitted) this.omitted.add(text);
   }
 
@@ -92,7 +92,11 @@ export class RouteRun {
 
   /** Tells the scorecard why a cell of this route lacks trials. */
   noteGap(situation: SituationId, kind: CellGap["kind"], reason: string): void {
-    this.gaps.push({ situation, kind, reason });
+    this.gaps.push({ situation, kind, reason: redacted(reason, this.plays.tools.stage.secrets) });
+  }
+
+  noteMissed(plan: TrialPlan): void {
+    this.gaps.push(missedGap(this.#player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets)));
   }
 
   hasFailed(family: TrialFamily): boolean {
@@ -117,21 +121,23 @@ export class RouteRun {
     if (this.#provenIn < trialPlans.size) await this.control();
   }
 
-  /** Null: it was not reached, or a trial like it has run into a timeout. */
-  async try(plan: TrialPlan): Promise<Played | null> {
-    return this.findings.wouldHang(this.#player.named(plan)) ? null : this.turn.play(plan, () => this.#try(plan));
+  /** Null: it was not reached, or a trial like it has run into a timeout. `isGuess`: its point may not exist. */
+  async try(plan: TrialPlan, { isGuess = false } = {}): Promise<Played | null> {
+    if (!this.findings.wouldHang(this.#player.named(plan))) return this.turn.play(plan, () => this.#try(plan, isGuess));
+    this.noteGap(
+      this.#player.situationOf(plan),
+      "limit",
+      "a failure of this route makes requests hang. Repair it first",
+    );
+    return null;
   }
 
-  async #try(plan: TrialPlan): Promise<Played | null> {
+  async #try(plan: TrialPlan, isGuess = false): Promise<Played | null> {
     const { findings } = this;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
-    const first =
-      (await this.#player.play(plan, false)) ?? (await this.control().then(() => this.#player.play(plan, false)));
-    findings.noteTry(plan, first !== null);
-    if (first === null) {
-      this.missedTrials.add(plan.words);
-      return null;
-    }
+    const first = await reachedPlay(this.#player, plan, isGuess);
+    if (first === "missed") this.noteMissed(plan);
+    if (typeof first === "string") return null;
     const { stage } = this.plays.tools;
     const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
     if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;
@@ -149,7 +155,8 @@ export class RouteRun {
     const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
     if (isNew && (await this.#isCausedByAge(plan, first.play))) return this.#try(plan);
     if (!isNew && this.#isBesideFailure(trial, review)) first.play.end.isUnconfirmed = true;
-    const second = isNew ? await this.confirm(plan) : null;
+    const second = isNew ? await this.confirm(plan, { ...first, review }) : null;
+    if (second !== null && hasRecovered(second, review)) first.play.end.isExplained = true;
     this.trials.push(first.play.record());
     if (second === null) return { ...first, review };
     findings.add(trial, second.review);
@@ -185,14 +192,13 @@ export class RouteRun {
   }
 
   /** The second play, which alone can fail a route. It follows a control, and has all waits. */
-  async confirm(plan: TrialPlan): Promise<Played | null> {
+  async confirm(plan: TrialPlan, first?: Played): Promise<Played | null> {
     await this.control();
-    let second: Played | null = null;
-    for (let left = SECOND_PLAYS[plan.kind === "at-once" ? "burst" : "other"]; left > 0; left -= 1) {
-      second = await this.#player.play(plan, true);
-      if (second !== null && (isWrong(second.review) || plan.kind === "fault")) break;
+    const second = await secondPlay(this.#player, plan, first);
+    if (second === null) {
+      this.noteMissed(plan);
+      return null;
     }
-    if (second === null) return null;
     const { play } = second;
     if (isWrong(second.review)) await explainFailure(this.#player, plan, second);
     this.trials.push(play.record());

@@ -1,13 +1,18 @@
 /** Plays one trial to its end, and asks the judge about it. */
+
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
+import type { SituationId } from "../../model/run/scorecard.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { situationOfFamily } from "../../model/run/trial-situation.ts";
+import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { identityOf } from "../trials/plans/identify-trial.ts";
 import { isWrong } from "./ending/ending.ts";
 import { sendRepeat } from "./ending/final-repeat.ts";
 import { playToTheEnd } from "./ending/play-end.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
+import { hasKill } from "./findings.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { takeSteps } from "./play-steps.ts";
 import { groupOf, type RouteSoFar } from "./recorded-group.ts";
@@ -40,13 +45,18 @@ export class TrialPlayer {
     const play = await plays.begin(plan, options);
     const trial = this.named(plan);
     play.end.identity = trial.identity;
+    play.end.situation = this.situationOf(plan);
     if (isSecond) play.end.isSecondPlay = true;
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
     if (!(await takeSteps(play, 0))) return null;
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({
       play,
-      review: () => this.review(play),
+      review: () => {
+        const found = this.review(play);
+        for (const site of found.sites) play.sitesOnTheWay.add(site);
+        return found;
+      },
       isKnown: (one) => findings.has(trial, one) || findings.followsFromFailure(trial, one),
       scheduled: isRepeated ? name : undefined,
       repeat: () => sendRepeat(play, plays),
@@ -84,6 +94,14 @@ export class TrialPlayer {
   named(plan: TrialPlan): NamedPlan {
     const requests = Object.fromEntries(this.route.plays.requests);
     return { plan, identity: identityOf(plan, { route: this.route.facts.route, requests }) };
+  }
+
+  situationOf(plan: TrialPlan): SituationId {
+    const { requests } = this.route.plays;
+    // Without a fingerprint in the contract, another payload is played as a repeat.
+    const isOtherPayload =
+      plan.kind === "repeat" && plan.steps.flatMap(membersIn).some((one) => requests.get(one)?.otherField);
+    return isOtherPayload ? "payload" : situationOfFamily(this.named(plan).identity.family, hasKill(plan));
   }
 
   review(play: Play): TrialReview {

@@ -1,4 +1,5 @@
 /** What the checks of its contract add to the row of a route. */
+
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { type Finding, weight } from "../../judge/finding.ts";
@@ -8,7 +9,10 @@ import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
 import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
+import { joinedCells, type ScoreCell, type SituationId } from "../../model/run/scorecard.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
+
+const COLUMNS: Readonly<Record<string, SituationId>> = {};
 
 const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
   uncheckedRoutes(history, findings),
@@ -21,16 +25,23 @@ export function withKeyChecks(
 ): ReportedRoute {
   if (key === undefined) return row;
   const checks = key.checks.map((one) => ({ ...one, situation: situationInWords(one.scenario) }));
-  const own = { ...row, key: { ...key, checks } };
-  if (row.result === "fail") return own;
   const scenarios = judgement.scenarios.filter(({ history }) => isKeyCheck(history));
   const broken = scenarios.flatMap(({ findings }) => findings).filter((one) => isBrokenOn(row.route, one));
   const failed = broken.filter((one) => weight(one) === "fail");
+  const open = scenarios.filter((one) => uncheckedIn(one).some(({ route }) => route === row.route));
+  const cells = joinedCells([
+    ...(row.cells ?? []),
+    ...failed.map((one) => cellOf(one.history, "fail", `breaks the contract: ${brokenInWords([one])}`)),
+    ...open.map(({ history }) =>
+      cellOf(history, "undecided", `not decided by the contract: ${openInWords(history, key.checks)}`),
+    ),
+  ]);
+  const own = { ...row, cells, key: { ...key, checks } };
+  if (row.result === "fail") return own;
   if (failed.length > 0) {
     const result = judgement.result === "fail" ? "fail" : "inconclusive";
     return { ...own, result, reason: `breaks the contract: ${brokenInWords(failed)}` };
   }
-  const open = scenarios.filter((one) => uncheckedIn(one).some(({ route }) => route === row.route));
   const reasons = [
     row.reason,
     open.length > 0 &&
@@ -42,6 +53,16 @@ export function withKeyChecks(
     ...(open.length > 0 && { result: "inconclusive" }),
     ...(reasons.length > 0 && { reason: reasons.join("; ") }),
   };
+}
+
+function cellOf(history: History, state: "fail" | "undecided", reason: string): ScoreCell {
+  const scenario = situationOf(history);
+  const trial = {
+    name: situationInWords(scenario),
+    result: state === "fail" ? "failed" : state,
+    detail: reason,
+  } as const;
+  return { situation: COLUMNS[scenario] ?? "retry", state, reason, trials: [trial] };
 }
 
 function isBrokenOn(route: string, { verdict, history }: Finding): boolean {

@@ -1,34 +1,57 @@
 /** The row of each route of a journey in the table of routes: its result, and the reason. */
 
 import type { Judgement } from "../../judge/judge.ts";
+import type { RouteGap } from "../../model/run/route-facts.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
-import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { type ScoreCell, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { isSafeRepeat } from "../../model/target/journeys.ts";
 import type { Report } from "../../report/report.ts";
 import { type FailedRoute, type ReportedRoute, worstOf } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
-import { levelOf } from "../judge/assessment.ts";
-import { OF_WHOLE_ROUTE } from "../judge/policy.ts";
-import { routeQuestions } from "../judge/repeat-question.ts";
 import { isProved } from "../judge/route-defects.ts";
-import { recordsOfRepeat, routeNotes, routeObstacles } from "../judge/route-notes.ts";
+import { recordsOfRepeat, routeNotes } from "../judge/route-notes.ts";
 import { maskedIn, rolesIn } from "../judge/route-roles.ts";
-import { countedTrials } from "../judge/route-tallies.ts";
+import { cellsOf, routeObstacles } from "../judge/scorecard.ts";
 import { withKeyChecks } from "./key-results.ts";
 import { reportedTrialsOf } from "./reported-trials.ts";
 
 export function routeRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
-  return routeGroupsIn(judgement.history.scenarios).map((group) =>
-    withKeyChecks(rowOf(group, report), group, judgement),
-  );
+  const groups = routeGroupsIn(judgement.history.scenarios);
+  return [
+    ...groups.map((group) => withKeyChecks(rowOf(group, report), group, judgement)),
+    ...groups.flatMap(({ restored }) => restored.lostRoutes ?? []).map(lostRowOf),
+  ];
+}
+
+function lostRowOf({ route, reason }: RouteGap): ReportedRoute {
+  const cells = SITUATION_IDS.map((situation): ScoreCell => ({ situation, state: "undecided", reason, trials: [] }));
+  return { route, result: "inconclusive", reason, operations: [route], obstacles: [`${route}: ${reason}`], cells };
+}
+
+/** A tick does not stand if the run's self-check has planted a defect that nothing noticed. */
+function checkedCells(group: RouteGroup, { proof = [], reasons }: Report): ScoreCell[] {
+  const gap = proof.find((one) => one.operation === group.name && [one.second, one.missing].includes("passes"));
+  if (gap === undefined) return cellsOf(group);
+  const reason = `a wrong write to ${gap.name} would not have been noticed`;
+  const state = reasons.length > 0 ? "undecided" : "limit";
+  return cellsOf(group).map((cell) => (cell.state === "pass" ? { ...cell, state, reason } : cell));
+}
+
+/** A race of two routes is a trial of only one of them. If it fails, the other route gets no tick for races either. */
+function besideRival(cell: ScoreCell, route: string, { invariants }: Report): ScoreCell {
+  if (cell.situation !== "races" || cell.state === "fail" || cell.state === "undecided") return cell;
+  const rival = invariants.flatMap(({ violations }) => violations).find((one) => one.route?.partners.includes(route));
+  return rival ? { ...cell, state: "limit", reason: `it has a part in the failure of ${rival.route?.name}` } : cell;
 }
 
 function rowOf(group: RouteGroup, report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.restored, repeatOf(group.restored)];
+  const cells = checkedCells(group, report).map((cell) => besideRival(cell, route, report));
   return {
     route,
-    ...resultOf(group, report),
+    ...resultOf(group, cells, report),
+    cells,
     ...(repeat && { repeat: repeat.effect, status: repeat.status }),
     operations: [group.name],
     ...routeNotes(group),
@@ -42,7 +65,8 @@ function rowOf(group: RouteGroup, report: Report): ReportedRoute {
 
 function resultOf(
   group: RouteGroup,
-  { invariants, verdict, proof = [] }: Report,
+  cells: readonly ScoreCell[],
+  { invariants, verdict }: Report,
 ): Pick<ReportedRoute, "result" | "reason"> {
   const { route, answer, notTested, repeat } = group.restored;
   const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
@@ -59,26 +83,16 @@ function resultOf(
   if (answer === "untested") return { result: "skip", reason: "not tested: the target file leaves it out" };
   if (notTested !== undefined && group.restored.isUnfinished) return open(notTested);
   if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
-  const doubts = countedTrials(group).flatMap(([, found]) => (levelOf(found) === "question" ? found.differences : []));
-  const asked = new Set(
-    doubts.flatMap(({ level, rule, difference }) => {
-      if (level !== "question") return [];
-      return OF_WHOLE_ROUTE.includes(rule) ? "the route" : siteOfDifference(difference);
-    }),
-  );
-  const hasGap = proof.some(
-    ({ operation, second, missing }) => operation === group.name && [second, missing].includes("passes"),
-  );
-  if (routeQuestions(group).length > 0 || (hasGap && verdict === "inconclusive")) return open("a question is open");
-  if (asked.size > 0) return open(`a question about ${[...asked].join(", ")} is open`);
+  const undecided = cells.find(({ state }) => state === "undecided")?.reason ?? group.obstacles[0];
+  if (undecided) return open(undecided);
   const [culprit] = failures.flatMap((one) => (one.name === route && culpritOf(one)) || []);
-  const hasFailure = !culprit && countedTrials(group).some(([, found]) => levelOf(found) === "failure");
-  if (routeObstacles(group).length > 0 || hasFailure) return open("not decided");
   const rival = culprit ?? failures.find(({ partners }) => partners.includes(route));
   if (rival) return open(`it has a part in the failure of ${rival.name}`);
+  if (cells.some(({ state }) => state === "fail")) return open("a trial has failed, which does not fail this run");
   if (!isSafeRepeat(repeatOf(group.restored)?.effect)) return { result: "skip", ...(answer && { reason: answer }) };
-  if (hasGap) return { result: "skip", reason: "not proved: a planted defect would pass" };
   if (!isProved(group)) return { result: "skip", reason: "not proved: no planted defect would fail it" };
+  if (cells.every(({ state }) => state !== "pass"))
+    return { result: "skip", reason: `not proved: ${cells[0]?.reason}` };
   const [records, moved] = [recordsOfRepeat(group), maskedIn(group).filter(({ isMoved }) => isMoved)];
   const limits = [
     answer === "allowed" && answer,

@@ -29,7 +29,7 @@ export async function playRecipe(
   const { run } = route;
   await prepare(route, trials);
   if (keep === undefined) {
-    for (const plan of trials) if ((await run.confirm(plan)) === null) run.missedTrials.add(plan.words);
+    for (const plan of trials) await run.confirm(plan);
     return;
   }
   // Clean plays follow a failure only while it is new. The copy is not shown.

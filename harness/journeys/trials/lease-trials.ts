@@ -2,6 +2,7 @@
 
 import { AGES_MS } from "../play/ending/ending.ts";
 import type { RouteRun } from "../play/route-run.ts";
+import { isHeard, LEFT_BY_QUICK, UNHEARD } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
 import { leasePoints, leaseTrial } from "./plans/lease-plans.ts";
@@ -14,7 +15,8 @@ const OF_QUEUE = "no lease of a job expired while its worker was held, because a
 export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, triesJob }) => {
   const { name, plays, facts } = run;
   const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
-  if (pauseMs === 0) return void run.omitted.add("no lease expired while its owner was held, because pauseMs is 0");
+  if (pauseMs === 0)
+    return run.noteGap("lease", "limit", "no lease expired while its owner was held, because pauseMs is 0");
   const handler = await handlerOf(run, name);
   const ofRequest = leasePoints(handler, false, isQuick);
   const ofJob = triesJob ? leasePoints(handler, true, isQuick) : [];
@@ -22,8 +24,14 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
   const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
   const pauses = [pauseMs, AGES_MS.lease, ...promised].filter((ms) => ms <= pauseMs).sort((one, other) => other - one);
   const safeMs = ofRequest.length > 0 ? await longestSafePause(run, pauses) : undefined;
-  if (ofRequest.length > 0 && safeMs === undefined) run.omitted.add(forgottenSoon(facts.route, Math.min(...pauses)));
-  if (ofJob.length > 0 && hasQueue) run.omitted.add(OF_QUEUE);
+  if (ofRequest.length > 0 && safeMs === undefined)
+    run.noteGap("lease", "limit", forgottenSoon(facts.route, Math.min(...pauses)));
+  if (ofJob.length > 0 && hasQueue) run.noteGap("lease", "partial", OF_QUEUE);
+  if (ofRequest.length + ofJob.length === 0) {
+    if (!isHeard(handler)) run.noteGap("lease", "limit", UNHEARD);
+    else if (leasePoints(handler, true, isQuick).length > 0) run.noteGap("lease", "limit", LEFT_BY_QUICK);
+    else run.noteGap("lease", "impossible", "it commits no claim before its work");
+  }
   const plans = [
     ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
     ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),

@@ -1,5 +1,6 @@
 /** The trials in which a request meets only itself, its jobs, and faults. */
 
+import { grouped } from "../../core/grouped.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
@@ -7,7 +8,9 @@ import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import type { CleanPlay, Start } from "../play/clean-plays.ts";
 import { isInJob } from "../play/findings.ts";
+import { ANY_TABLE } from "../play/polls.ts";
 import type { RouteRun } from "../play/route-run.ts";
+import { isHeard, LEFT_BY_QUICK, UNHEARD } from "./common-gaps.ts";
 import {
   burstTrials,
   earlySuccessTrials,
@@ -69,6 +72,7 @@ export async function tryBursts(run: RouteRun, { isQuick }: Extent): Promise<voi
 export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   await tryUnheardWrites(run, handler, extent);
+  await noteUntriedWrites(run, handler);
   await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
@@ -76,7 +80,7 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {
   if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
-  else run.omitted.add("no response was lost on its way, because this run has no Toxiproxy");
+  else run.noteGap("errors", "partial", "no response was lost on its way, because this run has no Toxiproxy");
 }
 
 export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
@@ -84,7 +88,9 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
   const facts = { isOnce, stops: run.findings.stops, records };
-  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, facts), extent));
+  const plans = withoutTriedJobs(killTrials(handler, extent.isQuick, facts), extent);
+  if (plans.length === 0) run.noteGap("crash", "limit", isHeard(handler) ? LEFT_BY_QUICK : UNHEARD);
+  await tryAll(run, plans);
 }
 
 export async function handlerOf({ plays }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
@@ -121,14 +127,35 @@ async function tryUnheardWrites(run: RouteRun, { member, points }: Handler, { is
   if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
   if (run.plays.tools.stage.running.controls.sqlite === undefined) {
     if (!points.some(({ at }) => at.kind === "write"))
-      run.omitted.add("no write was held or failed, because Idemproof cannot listen to the database");
+      run.noteGap("errors", "limit", "no write was held or failed, because Idemproof cannot listen to the database");
     return;
   }
   const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));
   const unheard = [...distinct.values()].map(
     (one) => ({ at: { kind: "write", ...one }, tables: [], isDurable: false }) as const,
   );
-  await tryAll(run, errorTrials({ member, points: unheard }, isQuick));
+  for (const [place, same] of grouped(unheard, ({ at }) => at.place)) {
+    const plans = errorTrials({ member, points: same }, isQuick);
+    const isGuess = has(place, "delete") && has(place, "insert");
+    const played = [];
+    for (const plan of plans) played.push(await run.try(plan, { isGuess }));
+    if (isGuess && plans[0] && !played.some(Boolean)) run.noteMissed(plans[0]);
+  }
+}
+
+/** A trigger, a poll, or the file system may write a place that no statement of the request names. */
+async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
+  const { changes } = (await run.plays.of([member])).trial.end;
+  const failed = run.trials.flatMap(({ fault }) => fault?.place ?? []);
+  const named = [
+    ...run.records,
+    ...failed,
+    ...points.flatMap(({ at, tables }) => (at.kind === "read" ? [] : [at.place, ...tables])),
+  ];
+  const isNamed = (place: string): boolean => [place, baseNameOf(place), ANY_TABLE].some((one) => named.includes(one));
+  const untried = new Set(changes.flatMap(({ place }) => (isNamed(place) ? [] : place)));
+  if (untried.size > 0)
+    run.noteGap("errors", "partial", `no error could be injected at the write to ${[...untried].join(", ")}`);
 }
 
 function effectOf(run: RouteRun, { play, trial }: CleanPlay): RepeatEffect {

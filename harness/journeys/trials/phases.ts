@@ -13,6 +13,7 @@
  */
 
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
+import type { SituationId } from "../../model/run/scorecard.ts";
 import { noteRepeatLines } from "./journey-lines.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
@@ -24,6 +25,8 @@ import { tryRetryRaces } from "./retry-races.ts";
 
 export interface ListedPhase {
   readonly title: string;
+  /** Its column in the scorecard. If it plays no trial, it says why with `run.noteGap`. */
+  readonly situation: SituationId;
   readonly play: Phase;
   /** The scenarios that test operations in the same way. Their ids select it. Left out: it always runs. */
   readonly scenarios?: readonly string[];
@@ -43,12 +46,14 @@ interface Tier {
 const DUPLICATES: readonly ListedPhase[] = [
   {
     title: "repeats",
+    situation: "retry",
     play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
     isBasic: true,
     needsFirstEnvironment: true,
   },
   {
     title: "held duplicates",
+    situation: "at-once",
     play: ({ run }, extent) => tryDuplicates(run, extent),
     scenarios: [
       ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],
@@ -57,52 +62,69 @@ const DUPLICATES: readonly ListedPhase[] = [
   },
   {
     title: "bursts",
+    situation: "at-once",
     play: ({ run }, extent) => tryBursts(run, extent),
     scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
     isBasic: true,
     needsFirstEnvironment: true,
   },
-  { title: "late repeats", play: tryLateRepeats, scenarios: ["retry-after-answer", "resource-used-up"], isBasic: true },
+  {
+    title: "late repeats",
+    situation: "retry",
+    play: tryLateRepeats,
+    scenarios: ["retry-after-answer", "resource-used-up"],
+    isBasic: true,
+  },
   {
     title: "other payloads",
+    situation: "payload",
     play: tryOtherPayloads,
     scenarios: ["each-field-changed", "other-payload-after-completion"],
     isBasic: true,
   },
-  { title: "other users", play: tryOtherUsers, scenarios: ["same-key-other-caller"], isBasic: true },
+  { title: "other users", situation: "user", play: tryOtherUsers, scenarios: ["same-key-other-caller"], isBasic: true },
   {
     title: "keys of other requests",
+    situation: "payload",
     play: tryUsedKeys,
     scenarios: ["same-key-other-route", "same-key-other-resource"],
     isBasic: true,
   },
-  { title: "checks of the key", ...keyChecks(false) },
+  { title: "checks of the key", situation: "retry", ...keyChecks(false) },
 ];
 
 const RACES: readonly ListedPhase[] = [
-  { title: "the last allowed request", play: tryLastAllowed, scenarios: ["race"] },
+  { title: "the last allowed request", situation: "races", play: tryLastAllowed, scenarios: ["race"] },
   {
     title: "races with other requests",
+    situation: "races",
     play: tryPairs,
     scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
   },
-  { title: "races after a first request", play: tryLaterRace, scenarios: ["race"] },
-  { title: "races on two objects", play: tryOtherObjects, scenarios: ["race"] },
+  { title: "races after a first request", situation: "races", play: tryLaterRace, scenarios: ["race"] },
+  { title: "races on two objects", situation: "races", play: tryOtherObjects, scenarios: ["race"] },
 ];
 
 const ERRORS: readonly ListedPhase[] = [
   {
     title: "errors",
+    situation: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
     scenarios: [
       ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
       ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
     ],
   },
-  { title: "retries at once after an error", play: tryRetryRaces, scenarios: ["retries-after-failure"] },
-  { title: "the key after an error", ...keyChecks(true) },
+  {
+    title: "retries at once after an error",
+    situation: "errors",
+    play: tryRetryRaces,
+    scenarios: ["retries-after-failure"],
+  },
+  { title: "the key after an error", situation: "errors", ...keyChecks(true) },
   {
     title: "lost responses",
+    situation: "errors",
     play: ({ run }) => tryLostResponse(run),
     scenarios: ["client-network", "client-disconnects"],
     needsFirstEnvironment: true,
@@ -110,6 +132,7 @@ const ERRORS: readonly ListedPhase[] = [
   // The errors show which stored times must not age.
   {
     title: "expired leases",
+    situation: "lease",
     play: tryExpiredLeases,
     scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],
   },
@@ -117,6 +140,7 @@ const ERRORS: readonly ListedPhase[] = [
 
 const KILLS: ListedPhase = {
   title: "kills",
+  situation: "crash",
   play: ({ run }, extent) => tryKills(run, extent),
   scenarios: ["holder-killed", "holder-lost", "work-killed"],
   restarts: true,
@@ -154,7 +178,7 @@ export function unchosenInWords(choice: ScenarioChoice | undefined): readonly st
 }
 
 /** They follow `--only` themselves. The history has their scenarios once, so one environment plays them. */
-function keyChecks(withFaults: boolean): Omit<ListedPhase, "title"> {
+function keyChecks(withFaults: boolean): Omit<ListedPhase, "title" | "situation"> {
   return { play: (route) => route.keyChecks.play(route, { withFaults }), isBasic: true, needsFirstEnvironment: true };
 }
 

@@ -5,6 +5,7 @@
 
 import type { Attempt } from "../target/operation.ts";
 import type { MemberFacts } from "./route-facts.ts";
+import type { SituationId } from "./scorecard.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
 import type { WatchGaps } from "./writes.ts";
@@ -158,4 +159,12 @@ export function olderWatchGaps(omitted: readonly string[]): WatchGaps {
 
 export function olderPhrases(wordsOfTrial: string): readonly string[] {
   return wordsOfTrial.split(", then ");
+}
+
+/** Older histories have only the words of a trial that was not reached. */
+export function olderMissedSituation(words: string): SituationId {
+  if (/\bkill/.test(words)) return "crash";
+  if (/\bpaused for\b/.test(words)) return "lease";
+  if (/\b(error|fail\w*|lost|refused)\b/.test(words)) return "errors";
+  return /\b(duplicate|poll|job)\b/.test(words) ? "at-once" : "races";
 }

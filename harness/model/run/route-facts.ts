@@ -4,7 +4,7 @@ import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
-import type { CellGap } from "./scorecard.ts";
+import type { CellGap, SituationId } from "./scorecard.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 import type { TrialIdentity } from "./trial-identity.ts";
 
@@ -20,7 +20,7 @@ export interface MemberFacts {
   readonly otherField?: string | undefined;
 }
 
-/** A route that a suite has reached, and why the run could not send its request to the real service. */
+/** A route that got no trial, and why. */
 export interface RouteGap {
   readonly route: string;
   readonly reason: string;
@@ -58,6 +58,8 @@ export interface RouteFacts {
   readonly unreached?: readonly string[];
   /** Only in the first group of a journey with `suite`. */
   readonly suiteGaps?: readonly RouteGap[];
+  /** Only in the first group of a journey: the routes of its snapshot or its answers that no longer play. */
+  readonly lostRoutes?: readonly RouteGap[];
   /** If the run asks about its repeat: the code that runs again. */
   readonly source?: Source;
   /** Why it was not tested, or not to the end. */
@@ -106,6 +108,8 @@ export interface ReadResponse {
 export interface TrialEnd {
   /** Left out for a clean trial, and by older histories. */
   readonly identity?: TrialIdentity;
+  /** Its column in the scorecard. Left out like `identity`. */
+  readonly situation?: SituationId;
   /** In the order of their arrival. */
   readonly responses: readonly ReadResponse[];
   readonly changes: readonly StateChange[];
@@ -135,6 +139,10 @@ export interface TrialEnd {
   readonly isSecondPlay?: true;
   /** It looked wrong, and got no second play because another trial of its family has failed. */
   readonly isUnconfirmed?: true;
+  /** This first play looked wrong only because it ended too early, or because another trial wrote into it. */
+  readonly isExplained?: true;
+  /** Only if some plays of this trial were right: how many were wrong. */
+  readonly frequency?: { readonly failed: number; readonly tries: number };
   /** The later request of the journey after which the state was right. */
   readonly healedBy?: string;
   /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */

@@ -20,6 +20,8 @@ export interface TrialPlan {
   readonly withheld?: string;
   /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
   readonly start?: { readonly after: string } | AfterRepeats;
+  /** Only on a checkpoint: it fails only now and then, so `again` plays it several times. */
+  readonly isIntermittent?: true;
   /** Only on a checkpoint: the clean sequences that it may equal. Default: those that explain its responses. */
   readonly expects?: readonly (readonly string[])[];
 }
@@ -64,6 +66,8 @@ export interface HandlerPoint {
   readonly verb?: SqliteWrite["verb"];
   /** Only from the store proxy. `nth` counts the statements of this name, from 1. */
   readonly statement?: { readonly name: string; readonly nth: number };
+  /** The same by its verb and tables alone. That finds a statement whose text varies, as with a random alias. */
+  readonly outline?: { readonly name: string; readonly nth: number };
   /** For a call, and for any point on a checkpoint: which one of its kind at this place, from 1. */
   readonly nth?: number;
   /** The commit of a write outside of a transaction. The handler cannot tell the two apart. */

@@ -81,7 +81,10 @@ export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): r
 
 export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
   const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || !isQuick;
-  const faults = sampled(points, isQuick).flatMap(({ at, isDurable }): readonly HandlerFault[] => [
+  const sample = sampled(points, isQuick);
+  // However long the request is, each table that it writes and each route that it calls gets an error.
+  const due = points.filter((one) => sample.includes(one) || (one.at.kind !== "read" && (one.at.nth ?? 1) === 1));
+  const faults = due.flatMap(({ at, isDurable }): readonly HandlerFault[] => [
     // The scripts of a queue are not the code of the service.
     ...(at.isImplicit || (at.isLate && at.statement?.name === "eval") ? [] : [errorAt(at)]),
     ...(isDurable && at.statement && isWorthLostReply(at) ? [{ id: "reply-lost", at } as const] : []),

@@ -14,7 +14,7 @@ import { phasesUpTo, TIERS } from "../phases.ts";
 import { orBareRecord } from "./bare-record.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
-import { recordOf } from "./route-record.ts";
+import { furtherRecordOf } from "./route-record.ts";
 
 /** With the first one. Each needs the memory of a whole service. */
 const ENVIRONMENTS_MAX = 3;
@@ -86,8 +86,8 @@ export class FurtherEnvironments {
     onReady();
     const records = () =>
       routes.flatMap((one) =>
-        one.run.trials.length + one.run.omitted.size + one.run.missedTrials.size > 0
-          ? orBareRecord(one.run, () => traces.addedTo(recordOf(journey, one)))
+        one.run.trials.length + one.run.omitted.size + one.run.gaps.length > 0
+          ? orBareRecord(one.run, () => traces.addedTo(furtherRecordOf(journey, one)))
           : [],
       );
     this.#records.set(journey, records);

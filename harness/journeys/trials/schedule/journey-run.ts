@@ -4,6 +4,7 @@ import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import { until } from "../../../environment/until.ts";
+import type { RouteGap } from "../../../model/run/route-facts.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
@@ -23,6 +24,7 @@ import { placeInWords } from "../keys/key-place.ts";
 import { learnRepeat } from "../own-trials.ts";
 import { NOT_BEGUN } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
+import { lostRoutesOf } from "./lost-routes.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 
 const HEALERS_MAX = 4;
@@ -39,6 +41,7 @@ export class JourneyRun {
   readonly target: RestorableTarget;
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
+  lostRoutes: readonly RouteGap[] = [];
   /** Only for a suite. */
   gaps: SuiteGaps | undefined;
   /** The recorded routes that seem to write, until their clean plays have ended. A run that ends before still lists them. */
@@ -77,6 +80,8 @@ export class JourneyRun {
     );
     await this.#routesAmong(all, isWanted);
     this.#waiting = [];
+    const playing = [...all.filter((one) => !isWanted(one)), ...this.listed.map(({ request }) => request)];
+    this.lostRoutes = lostRoutesOf(this.file, all, playing, this.tools.stage.target.updatesSnapshots);
   }
 
   get #contract(): Contract | undefined {
@@ -175,11 +180,12 @@ export class JourneyRun {
     if (snapshot && !saved && !this.tools.stage.target.updatesSnapshots)
       this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
     const known = [...new Set(all.map(({ route }) => route))];
-    for (const [route, answer] of Object.entries(this.file.routes ?? {})) {
-      if ([...known, ...all.map((one) => one.formerRoute)].map(plainRoute).includes(plainRoute(route))) continue;
-      const text = `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`;
-      (answer === "once" ? this.obstacles : this.omitted).add(text);
-    }
+    const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
+    for (const [route, answer] of Object.entries(this.file.routes ?? {}))
+      if (answer !== "once" && !sent.includes(plainRoute(route)))
+        this.omitted.add(
+          `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`,
+        );
   }
 
   async #madeOf(writer: Writer, recorded: readonly JourneyRequest[]): Promise<JourneyRoute> {

@@ -1,7 +1,9 @@
 /** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { ControlLost } from "../../play/control.ts";
 import { expiredTokenIn } from "../../play/expired-token.ts";
+import { LEFT_BY_QUICK } from "../common-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { jobOf } from "../own-trials.ts";
 import { isDue, type ListedPhase } from "../phases.ts";
@@ -10,6 +12,8 @@ import type { Agenda } from "./agenda.ts";
 const LOOK_EVERY_MS = 20;
 /** After this time in one phase, a route lets the others go first. */
 const TURN_MS = 15_000;
+/** A request whose session has ended is refused, or is sent to the sign-in page. */
+const SIGNED_OUT = [302, 303, 401, 403, 419];
 
 /** The journey in its first environment. */
 interface Shared {
@@ -64,7 +68,11 @@ export class PhaseRunner {
   async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
     const { run } = route;
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
-    if (this.#gets(phase, route) && isDue(phase, this.#agenda.choice)) {
+    const { choice } = this.#agenda;
+    if (!isDue(phase, choice))
+      run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
+    else if (!this.#gets(phase, route)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
+    else {
       run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
       const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
       if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);
@@ -91,11 +99,18 @@ export class PhaseRunner {
       this.#restarts = "harmless";
     }
     if (run.facts.notTested) return;
-    if (this.#restarts === "harmless") await this.#play(phase, route);
-    if (this.#restarts === "harmless" && (!run.facts.notTested || expiredTokenIn(route.request.request))) return;
+    if (this.#restarts === "harmless" || (await run.plays.control())) {
+      await this.#play(phase, route);
+      if (!run.facts.notTested || expiredTokenIn(route.request.request)) return;
+    }
+    // A new recording would end in the same way, so the cell gets the reason and the route keeps its other cells.
     delete run.facts.notTested;
     this.#restarts = "end-sessions";
-    run.omitted.add("some kills were not tested: after a restart, the service no longer accepts the recorded requests");
+    const [{ status } = { status: 0 }] = run.plays.lastControl?.end.responses ?? [];
+    const isSignedOut = SIGNED_OUT.includes(status);
+    const isPromised = route.request.onceBy !== undefined || status === 0 || status >= 500;
+    const reason = `after a restart, the service no longer accepts the recorded requests. Keep its sessions and other state in a store`;
+    run.noteGap(phase.situation, isPromised && !isSignedOut ? "undecided" : "limit", reason);
   }
 
   async #play(phase: ListedPhase, route: JourneyRoute): Promise<void> {
@@ -116,13 +131,14 @@ export class PhaseRunner {
 }
 
 async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
-  const { length } = run.trials;
+  const [{ length }, gapCount] = [run.trials, run.gaps.length];
   try {
     await work();
   } catch (error) {
     if (!(error instanceof ControlLost)) throw error;
     // Each second play has had a control of its own.
     run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
+    run.gaps.length = gapCount;
     run.facts.notTested = `during the ${title}, ${error.message}`;
   }
 }

@@ -1,17 +1,16 @@
 /** What the history gets about one route of a journey. */
+
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { tablesIn } from "../../play/checkpoint.ts";
 import { trialsApart } from "../../play/recorded-group.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { gapInWords } from "../phases.ts";
+import { gapInWords, PHASES } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
-
-const MISSED_JOB =
-  "most trials did not reach its job. Let the worker poll at least once a second in tests, without a backoff";
 
 /** `isWhole`: the route was meant to get all phases. */
 export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RouteGroup {
@@ -24,7 +23,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const isOpen = isWhole && answer !== "untested" && !isIncurable;
   const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
   const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may cure this: ");
-  const notTested = reasons || (run.findings.hasMissedJob ? MISSED_JOB : undefined);
+  const notTested = reasons || undefined;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = (running.dependencies?.log.calls ?? [])
     .filter((call) => call.result === "undeclared" && !listedCalls.has(call))
@@ -33,7 +32,9 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const doubts = journey.target.noise.doubts.of(group.restored.route, tested);
   const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared, ...doubts]);
   const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
-  if (unsteady.length > 0)
+  const writesUnsteady = ({ run: one }: JourneyRoute): boolean =>
+    [...one.plays.trials, ...one.trials].some(({ end }) => end.changes.some(({ place }) => unsteady.includes(place)));
+  if (unsteady.length > 0 && (writesUnsteady(route) || !journey.listed.some(writesUnsteady)))
     obstacles.add(
       `equal plays write some places differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
     );
@@ -48,6 +49,8 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     ...group,
     restored: {
       ...group.restored,
+      gaps: [...run.gaps, ...unplayedGaps(journey, run.name, isWhole, problem && redacted(problem, secrets))],
+      ...(isWhole && run.name === first && journey.lostRoutes.length > 0 && { lostRoutes: journey.lostRoutes }),
       ...(key && { key }),
       ...(unreached && { unreached }),
       ...(unreached && journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),
@@ -67,6 +70,26 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   };
 }
 
+/** For a further environment. The first one says which phases the route lacks. */
+export function furtherRecordOf(journey: JourneyRun, route: JourneyRoute): RouteGroup {
+  const group = recordOf(journey, route);
+  return { ...group, restored: { ...group.restored, gaps: route.run.gaps } };
+}
+
+/** One for each phase that the route has not had. */
+function unplayedGaps(
+  { agenda }: JourneyRun,
+  route: string,
+  isWhole: boolean,
+  problem: string | undefined,
+): readonly CellGap[] {
+  return PHASES.filter(({ title }) => !agenda.doneOn(route).has(title)).map(({ situation }) =>
+    isWhole || problem
+      ? { situation, kind: "undecided", reason: problem ?? "the run ended before these trials" }
+      : { situation, kind: "partial", reason: "this command plays only some trials" },
+  );
+}
+
 /** Adds what another environment has recorded about the same route. */
 export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
   return {
@@ -77,6 +100,7 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
       onceBy: { ...other.restored.onceBy, ...own.restored.onceBy },
       requests: { ...other.restored.requests, ...own.restored.requests },
       varyingWith: { ...other.restored.varyingWith, ...own.restored.varyingWith },
+      gaps: [own, other].flatMap(({ restored }) => restored.gaps ?? []),
       missedTrials: [own, other].flatMap(({ restored }) => restored.missedTrials ?? []),
     },
     trials: [...own.trials, ...trialsApart(other)],

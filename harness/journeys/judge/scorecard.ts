@@ -1,0 +1,117 @@
+/**
+ * The row of a route in the scorecard. Each cell starts as undecided. It gets a tick only if it has trials, all of them
+ * were reached and right, and no gap stands against it. An undecided cell keeps the run from passing.
+ */
+
+import { onceFor } from "../../core/once-for.ts";
+import { plainRequests } from "../../model/run/key-use.ts";
+import { olderMissedSituation } from "../../model/run/older-files.ts";
+import { repeatOf } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import {
+  CELL_STATES,
+  type CellGap,
+  type CellTrial,
+  type ScoreCell,
+  SITUATION_IDS,
+  type SituationId,
+} from "../../model/run/scorecard.ts";
+import { missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
+import { callQuestions, routeQuestions } from "./repeat-question.ts";
+import { isProved, victimsIn } from "./route-defects.ts";
+import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
+import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
+
+const NO_TRIAL = "no trial was played";
+const NOT_PROVED = "the route writes nothing in which a duplicate would be a failure";
+/** It has the same words for each route, so a report has it once. */
+const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
+
+/** One piece of evidence about a cell. The worst piece decides. */
+interface Evidence extends TrialResult {
+  readonly situation: SituationId;
+  readonly trial?: CellTrial;
+}
+
+export function cellsOf(group: RouteGroup): ScoreCell[] {
+  const [obstacle] = group.obstacles;
+  const isBlind = victimsIn(group).length > 0 && !isProved(group);
+  return SITUATION_IDS.map((situation) => {
+    const own = evidenceOf(group).filter((one) => one.situation === situation);
+    const state = CELL_STATES.find((worst) => own.some((one) => one.state === worst)) ?? "undecided";
+    const reasons = [...new Set(own.flatMap((one) => (one.state === state && one.reason) || []))];
+    const reason = state === "pass" ? reasons.join("; ") : reasons[0];
+    const cell = { situation, state, ...(reason && { reason }), trials: own.flatMap(({ trial }) => trial ?? []) };
+    if (state === "pass" && obstacle) return { ...cell, state: "undecided", reason: obstacle };
+    return state === "pass" && isBlind ? { ...cell, state: "limit", reason: NOT_PROVED } : cell;
+  });
+}
+
+/** Why the route cannot pass, apart from its failures and questions. Known failures do not excuse these. */
+export function routeObstacles(group: RouteGroup): readonly string[] {
+  const { name, obstacles, restored } = group;
+  const open = evidenceOf(group).filter(({ state, isAsked }) => state === "undecided" && !isAsked);
+  const firsts = SITUATION_IDS.flatMap((situation) => open.find((one) => one.situation === situation)?.reason ?? []);
+  const accept = `To accept that, add \`${routeLineOf(group, "untested")}\``;
+  if (restored.notTested !== undefined && restored.answer !== "untested")
+    return [
+      ...obstacles,
+      restored.isUnfinished ? UNFINISHED : `${name} was not tested: ${restored.notTested}. ${accept}`,
+    ];
+  return [...obstacles, ...new Set(firsts.map((reason) => (reason.includes(name) ? reason : `${name}: ${reason}`)))];
+}
+
+const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
+  if (group.restored.answer === "untested")
+    return SITUATION_IDS.map((situation) => ({ situation, state: "limit", reason: "the target file leaves it out" }));
+  const played = trialResults(group).map(([trial, result]) => ofTrial(group, trial, result));
+  const hasTrial = (situation: SituationId): boolean => played.some((one) => one.situation === situation);
+  const all = [...ofRepeat(group), ...played, ...gapsOf(group).map((gap) => ofGap(gap, hasTrial(gap.situation)))];
+  const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
+  // An older history does not say why it has no trial.
+  const state = group.restored.gaps === undefined ? "limit" : "undecided";
+  return [...all, ...empty.map((situation): Evidence => ({ situation, state, reason: NO_TRIAL }))];
+});
+
+function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evidence {
+  const found = assessmentsOf(group).get(trial);
+  const statuses = trial.end.responses.map(({ status }) => status || "none").join(", ");
+  return {
+    ...result,
+    situation: situationOfTrial(group, trial),
+    trial: {
+      name: plainRequests(trial.words),
+      result: result.state === "pass" ? "right" : result.state === "fail" ? "failed" : "undecided",
+      detail: [`responses: ${statuses}`, found && findingInWords(found)].filter(Boolean).join("; "),
+    },
+  };
+}
+
+function ofGap({ situation, kind, reason, trial }: CellGap, hasTrial: boolean): Evidence {
+  const state = kind !== "partial" ? kind : hasTrial ? "pass" : "limit";
+  return { situation, state, reason, ...(trial && { trial: { name: plainRequests(trial), result: "not-reached" } }) };
+}
+
+/** With those that an older history stores in other fields. */
+function gapsOf({ restored: { gaps, missedTrials = [], notTested } }: RouteGroup): readonly CellGap[] {
+  const missed = missedTrials.filter((words) => !gaps?.some(({ trial }) => trial === words));
+  const isAllOpen = notTested !== undefined && !gaps?.some(({ kind }) => kind === "undecided");
+  return [
+    ...(isAllOpen
+      ? SITUATION_IDS.map((situation) => ({ situation, kind: "undecided", reason: notTested }) as const)
+      : []),
+    ...(gaps ?? []),
+    ...missed.map((words) => missedGap(olderMissedSituation(words), words)),
+  ];
+}
+
+/** A route whose repeat is not safe gets no tick for a retry, even if its owner intends that. */
+function ofRepeat(group: RouteGroup): readonly Evidence[] {
+  const situation = "retry";
+  const isAsked =
+    routeQuestions(group).length > 0 || (callQuestions(group).length > 0 && !group.restored.acceptsQuestions);
+  if (isAsked) return [{ situation, state: "undecided", reason: "a question is open", isAsked }];
+  const { effect } = repeatOf(group.restored) ?? {};
+  if (effect === "runs-again") return [{ situation, state: "limit", reason: "a repeat runs again, as a new request" }];
+  return effect === "server-error" ? [{ situation, state: "limit", reason: "a repeat gets a server error" }] : [];
+}

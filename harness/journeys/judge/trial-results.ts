@@ -1,0 +1,86 @@
+/** What each trial of a route has shown, for its cell in the scorecard. No wrong play is dropped without an explanation. */
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { CellState } from "../../model/run/scorecard.ts";
+import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
+import { type Assessment, isWrong, levelOf } from "./assessment.ts";
+import { isSurplus } from "./differences.ts";
+import { OF_WHOLE_ROUTE } from "./policy.ts";
+import { assessmentsOf, countedTrials } from "./route-tallies.ts";
+
+export interface TrialResult {
+  readonly state: CellState;
+  readonly reason?: string;
+  /** The run asks a question about it, which already keeps the run from passing. */
+  readonly isAsked?: true;
+}
+
+/** Without the first plays for which a second play stands. */
+export function trialResults(group: RouteGroup): readonly (readonly [RouteTrial, TrialResult])[] {
+  const counted = new Map(countedTrials(group));
+  return group.trials.flatMap((trial) => {
+    const result = trial.kind === "clean" ? undefined : resultOf(group, trial, counted);
+    return result ? [[trial, result] as const] : [];
+  });
+}
+
+/** The worst difference or response. Empty if there is none. */
+export function findingInWords(found: Assessment): string {
+  const worst = found.differences.find(({ level }) => level === levelOf(found));
+  if (worst === undefined) return found.response?.found ?? "";
+  return differenceInWords(worst.difference) + (worst.level === "note" ? `: ${worst.because}` : "");
+}
+
+function resultOf(
+  group: RouteGroup,
+  trial: RouteTrial,
+  counted: ReadonlyMap<RouteTrial, Assessment>,
+): TrialResult | undefined {
+  const found = counted.get(trial) ?? assessmentsOf(group).get(trial);
+  if (found === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
+  if (counted.has(trial)) return ofLevel(group, found);
+  if (trial.end.isSecondPlay) return { state: "undecided", reason: awaitedRecovery(trial) };
+  if (trial.end.isExplained) return undefined;
+  const seconds = [...assessmentsOf(group)].filter(([{ end }]) => end.isSecondPlay);
+  const own = seconds.filter(([{ words, story }]) => words === trial.words && story === trial.story);
+  if (own.some(([{ end }, again]) => isWrong(again) || end.healedBy)) return undefined;
+  const seen = `after ${trial.words}, ${findingInWords(found)}`;
+  const hasSurplus = found.differences.some(({ level, difference }) => level !== "note" && isSurplus(difference));
+  // A second play waits longer, so work that was only missing may have been late.
+  if (own.length > 0 && !hasSurplus) return undefined;
+  const alike = seconds.filter(([, other]) => isWrong(other) && (trial.end.isUnconfirmed || overlap(found, other)));
+  const [twin] = alike.find(([, other]) => levelOf(other) === levelOf(found)) ?? alike[0] ?? [];
+  if (twin !== undefined) return resultOf(group, twin, counted);
+  if (own.length > 0) return doubt(group, `${seen}. That happened once, and further plays were right`);
+  if (seconds.some(([{ end }, other]) => end.healedBy && overlap(found, other))) return undefined;
+  return doubt(group, `${seen}. No second play could confirm that`);
+}
+
+function ofLevel({ restored }: RouteGroup, found: Assessment): TrialResult {
+  if (!isWrong(found)) return { state: "pass" };
+  if (levelOf(found) === "failure") return { state: "fail" };
+  const sites = found.differences.flatMap(({ level, rule, difference }) => {
+    if (level !== "question") return [];
+    return OF_WHOLE_ROUTE.includes(rule) ? "the route" : siteOfDifference(difference);
+  });
+  const reason = `a question about ${[...new Set(sites)].join(", ") || "the response"} is open`;
+  return { state: restored.acceptsQuestions ? "limit" : "undecided", reason, isAsked: true };
+}
+
+function awaitedRecovery({ words, end }: RouteTrial): string {
+  return end.slowPoll
+    ? `the recovery after ${words} was not tested, because ${end.slowPoll} runs too seldom. Shorten its interval, or give it as work.comesBackMs`
+    : `after ${words}, the work stays unfinished in ${end.storedIn}. Give the time that a sweep may need as work.comesBackMs`;
+}
+
+/** An older history does not say whether a first play ended too early, so the cell only loses its tick. */
+function doubt({ restored }: RouteGroup, reason: string): TrialResult {
+  return { state: restored.gaps === undefined ? "limit" : "undecided", reason };
+}
+
+function overlap(first: Assessment, second: Assessment): boolean {
+  const places = first.differences.flatMap(({ level, difference }) =>
+    level === "note" ? [] : difference.change.place,
+  );
+  const hasSameResponse = first.response !== null && first.response.kind === second.response?.kind;
+  return hasSameResponse || second.differences.some(({ difference }) => places.includes(difference.change.place));
+}

@@ -1,0 +1,33 @@
+/** Plays a trial again that has looked wrong. A defect may show only now and then, so one right play does not clear it. */
+import type { TrialReview } from "../../model/run/route-facts.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { isWrong } from "./ending/ending.ts";
+import type { Played, TrialPlayer } from "./trial-player.ts";
+
+/** `recipe` is for a trial without a first play. A burst can miss its race. */
+const PLAYS_MAX = { burst: 8, other: 6, recipe: 2 };
+
+/** The first play that is wrong again, or else the last one. Null: none was reached. */
+export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: Played): Promise<Played | null> {
+  const most = PLAYS_MAX[plan.kind === "at-once" ? "burst" : first || plan.isIntermittent ? "other" : "recipe"];
+  const right: Played[] = [];
+  for (let left = most; left > 0; left -= 1) {
+    const isIntermittent = first !== undefined && right.length > 0;
+    const second = await player.play(isIntermittent ? { ...plan, isIntermittent } : plan, true);
+    if (second === null) continue;
+    if (isWrong(second.review)) {
+      if (isIntermittent) second.play.end.frequency = { failed: 2, tries: right.length + 2 };
+      return second;
+    }
+    right.push(second);
+    // A race gets one more chance to take another course.
+    const isEnough = plan.kind === "fault" || (plan.kind !== "at-once" && right.length > 1);
+    if (isEnough && (first ? hasRecovered(second, first.review) : !plan.isIntermittent)) break;
+  }
+  return right.at(-1) ?? null;
+}
+
+/** The second play went through the state in which the first one had ended, and became right during its longer waits. */
+export function hasRecovered({ play, review }: Played, first: TrialReview): boolean {
+  return !isWrong(review) && first.sites.every((site) => play.sitesOnTheWay.has(site));
+}

@@ -1,0 +1,35 @@
+/** A route that was tested before, or that must count once, may not vanish from the scorecard without a word. */
+
+import { suggestion } from "../../../core/nearest-name.ts";
+import type { RouteGap } from "../../../model/run/route-facts.ts";
+import type { JourneyFile } from "../../../model/target/journeys.ts";
+import { plainRoute } from "../../../model/target/journeys.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+
+/** `playing`: the requests that get trials, or that an option leaves out. `isUpdated`: this run writes the snapshot. */
+export function lostRoutesOf(
+  { saved = {}, routes = {} }: JourneyFile,
+  all: readonly JourneyRequest[],
+  playing: readonly JourneyRequest[],
+  isUpdated = false,
+): readonly RouteGap[] {
+  const answered = Object.keys(routes).map(plainRoute);
+  const promised = Object.keys(routes).filter((route) => routes[route] === "once");
+  const listed = isUpdated ? [] : Object.keys(saved).filter((route) => !answered.includes(plainRoute(route)));
+  return [...promised, ...listed].flatMap((route) => {
+    const isOfRoute = (one: JourneyRequest) => [one.route, one.formerRoute].map(plainRoute).includes(plainRoute(route));
+    const [sent, isPromised] = [all.find(isOfRoute), promised.includes(route)];
+    // A page may write only now and then, as when it fills a cache.
+    if (playing.some(isOfRoute) || (sent?.request.method === "GET" && !isPromised)) return [];
+    const cause = sent
+      ? `its request got ${sent.response.status} and wrote nothing that the run watches`
+      : `the test did not send that route${suggestion(
+          route,
+          all.map((one) => one.route),
+        )}`;
+    const reason = isPromised
+      ? `its answer is \`once\`, but ${cause}. If you intend that, remove the answer`
+      : `the snapshot has it, but ${cause}. If you intend that, remove its line there`;
+    return { route: sent?.route ?? route, reason };
+  });
+}

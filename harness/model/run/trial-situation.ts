@@ -1,0 +1,47 @@
+/** The column of the scorecard to which a trial of a journey belongs. */
+
+import { keyUseIn } from "./key-use.ts";
+import type { RouteGroup, RouteTrial } from "./route-group.ts";
+import type { CellGap, SituationId } from "./scorecard.ts";
+import type { TrialFamily } from "./trial-identity.ts";
+
+const OF_FAMILIES: Readonly<Record<TrialFamily, SituationId>> = {
+  repeat: "retry",
+  "late-repeat": "retry",
+  "duplicate-race": "at-once",
+  "job-race": "at-once",
+  "route-race": "races",
+  "pair-race": "races",
+  limit: "races",
+  order: "races",
+  lease: "lease",
+  fault: "errors",
+  "other-payload": "payload",
+  "other-user": "user",
+  "other-object": "payload",
+  "other-route": "payload",
+  "other-request": "payload",
+};
+
+export function situationOfFamily(family: TrialFamily, hasKill: boolean): SituationId {
+  return hasKill ? "crash" : OF_FAMILIES[family];
+}
+
+/** Older histories do not store the situation, and the oldest do not store the family either. */
+export function situationOfTrial(group: RouteGroup, trial: RouteTrial): SituationId {
+  const { situation, identity } = trial.end;
+  return situation ?? situationOfFamily(identity?.family ?? olderFamily(group, trial), trial.fault?.id === "kill");
+}
+
+export function missedGap(situation: SituationId, trial: string): CellGap {
+  const reason = `not reached: ${trial}. Let the service take the same steps each time, and poll at least once a second`;
+  return { situation, kind: "undecided", reason, trial };
+}
+
+function olderFamily(group: RouteGroup, trial: RouteTrial): TrialFamily {
+  if (trial.fault) return "fault";
+  if (trial.end.hasExpired) return "lease";
+  if (trial.kind === "variation") return keyUseIn(group, trial)?.by === "user" ? "other-user" : "other-payload";
+  if (trial.sent.some((member) => member !== group.name)) return "pair-race";
+  return trial.kind === "repeat" ? "repeat" : "duplicate-race";
+}
