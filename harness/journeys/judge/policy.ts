@@ -5,21 +5,15 @@
 
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
+import { meaningOfOrder } from "./other-order.ts";
 import { hasSuccess } from "./right-ends.ts";
 import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
+import { isFailedTry, looksLikeFailedTry } from "./roles/failed-tries.ts";
 import { likenessOf } from "./roles/likeness.ts";
 import { hasClearQuantity, mayHaveQuantity } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
-import {
-  isFailedTry,
-  isLeftLock,
-  isMarkOfRetry,
-  isOfOtherOrder,
-  isReversed,
-  isWrongQuantity,
-  mayBeLostOrRepeated,
-} from "./signs.ts";
+import { isLeftLock, isMarkOfRetry, isReversed, isWrongQuantity, mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
 
 export type Level = "note" | "question" | "failure";
@@ -52,11 +46,11 @@ export interface Case extends Comparison {
 
 export const POLICY: readonly Rule<Case>[] = [
   {
-    id: "other-order",
+    id: "independent-events",
     level: "note",
-    when: "An event comes late, undoes nothing, and is not dropped",
-    because: "another order of the requests may rightly do that",
-    applies: isOfOtherOrder,
+    when: "Two events do the same kind of work and come in the other order. Neither is lost, undone, or booked twice",
+    because: "the events are independent, so the first one may win",
+    applies: (found) => meaningOfOrder(found) === "independent",
   },
   {
     id: "sometimes",
@@ -71,6 +65,20 @@ export const POLICY: readonly Rule<Case>[] = [
     level: "failure",
     when: "`tables.count` names it",
     applies: ({ group, difference }) => isCounted(group, difference),
+  },
+  {
+    id: "other-order",
+    level: "note",
+    when: "An event comes late, and no request is lost, undone, or booked twice",
+    because: "another order of the requests may rightly do that",
+    applies: (found) => meaningOfOrder(found) === "plausible",
+  },
+  {
+    id: "lost-event",
+    level: "question",
+    when: "In another order, an acknowledged event leaves out a part of its work, or an amount is booked once more",
+    because: "another order of the requests may rightly do that",
+    applies: (found) => meaningOfOrder(found) === "doubtful",
   },
   {
     id: "retry-mark",
@@ -117,7 +125,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "failed-try",
     level: "note",
-    when: "A try has left a further row with a value such as `failed`, which no clean row has",
+    when: "A try has left a further row with a value such as `failed`, which no clean row has. A row with an amount needs that value as its status, and a fault or a refused rival",
     because: "the row records a try that failed",
     applies: isFailedTry,
   },
@@ -155,6 +163,13 @@ export const POLICY: readonly Rule<Case>[] = [
     when: "A later webhook or scheduled run of the journey repairs it",
     because: "a later request repairs it",
     applies: ({ trial }) => trial.end.healedBy !== undefined,
+  },
+  {
+    id: "priced-try",
+    level: "question",
+    when: "A further row has an amount and a value such as `failed`, but only one of the two needs of `failed-try`",
+    because: "the row may record a try that had no effect",
+    applies: looksLikeFailedTry,
   },
   {
     id: "unclear-call",
@@ -205,7 +220,7 @@ export const POLICY: readonly Rule<Case>[] = [
 ];
 
 /** These were notes when older histories were recorded, so their trials got no second play. */
-export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record"];
+export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record", "lost-event", "priced-try"];
 
 /** Their question is about the route, and not about a table. */
 export const OF_WHOLE_ROUTE = ["installer", "copied-session"];

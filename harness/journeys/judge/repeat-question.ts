@@ -24,7 +24,16 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   const isCallOrBalance = (one: StateDifference) =>
     one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
   const isSentTwiceInUse = (one: StateDifference) => restored.isScheduled || (restored.hasFormToken && isExtraRow(one));
-  return again.find(isCallOrBalance) ?? again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one));
+  return (
+    again.find(isCallOrBalance) ??
+    again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
+    again.find(removesRow)
+  );
+}
+
+/** The repeat deletes one more row, or the row that the first request has made. */
+function removesRow({ side, change: { kind, expires } }: StateDifference): boolean {
+  return !expires && (kind === "delete" ? side === "extra" : kind === "insert" && side === "missing");
 }
 
 export function routeQuestions(group: RouteGroup): readonly Question[] {

@@ -3,13 +3,15 @@ import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
 import { OF_WHOLE_ROUTE, type Rule, weightOf } from "./policy.ts";
+import { saysFailed } from "./roles/failed-tries.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
-import { saysFailed } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
 
 interface Case extends Comparison {
   readonly kind: ViolationKind;
+  /** The field of a replay that has another amount. */
+  readonly field?: string | undefined;
   /** No difference of the state is a failure. */
   readonly isRight: boolean;
 }
@@ -18,9 +20,12 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "key-in-field",
     level: "note",
-    when: "Another payload with a used key gets a success, and the key is a field, which may name an object",
+    when: "Another payload with a used key gets a success, and the key is a field that may name an object, such as `message_id`",
     applies: ({ kind, group: { name, restored } }) =>
-      kind === "not-refused" && restored.onceBy[name] !== "header" && restored.answer !== "once",
+      kind === "not-refused" &&
+      restored.onceBy[name] !== "header" &&
+      !restored.isPlainKey &&
+      restored.answer !== "once",
   },
   {
     id: "refused-retry",
@@ -57,6 +62,12 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: "The state is wrong too, and the rule `installer` or `copied-session` asks about it",
     applies: (found) => found.differences.some((one) => OF_WHOLE_ROUTE.includes(weightOf(one, found).rule)),
+  },
+  {
+    id: "other-amount",
+    level: "question",
+    when: "A success for a key has another amount than the first response, and the route has no answer `once`",
+    applies: ({ field, group }) => field !== undefined && group.restored.answer !== "once",
   },
   { id: "response", level: "failure", when: "Any other response", applies: () => true },
 ];

@@ -44,7 +44,7 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
     hasSurplus: worst.some(isSurplus),
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
     isFinal: level === "failure" && hasOnlyExtraCalls(found, worst),
-    needsRepeat: level === "question" && ofLevel.every(({ rule }) => rule === "key-unproved"),
+    needsRepeat: level === "question" && ofLevel.length > 0 && ofLevel.every(({ rule }) => rule === "key-unproved"),
     sequences,
     nearest: found.clean.sent,
   };
@@ -58,7 +58,7 @@ function hasOnlyExtraCalls({ response, clean }: Assessment, worst: readonly Stat
 /** A write that is only in question gets that question from the trial of the repeat. */
 function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
   const found = besideOneRequest(group, twice);
-  return found !== undefined && levelOf(found) === "failure";
+  return found !== undefined && levelOf(found.response?.field ? { ...found, response: null } : found) === "failure";
 }
 
 /** A copy of the request in a log or beside its key is no other effect. */

@@ -80,7 +80,34 @@ function talliesOf(group: RouteGroup, trial: RouteTrial, found: Assessment): rea
   const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
   const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, found, first));
   const work = response?.level === "failure" ? response.work : "equal";
-  return [...ofState, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
+  const asked = response?.level === "question" ? [replayTally(group, trial, response.field ?? "")] : [];
+  return [...ofState, ...asked, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
+}
+
+/** The client may believe in another effect than the one that it has caused. */
+function replayTally(group: RouteGroup, { words }: RouteTrial, field: string): Tally {
+  const { route, journey, volatile = [] } = group.restored;
+  return {
+    source: "table",
+    site: route,
+    ...WEIGHTS.lacking,
+    isProof: false,
+    isMain: false,
+    amounts: {
+      what: `${field} in a response`,
+      found: "another value",
+      expected: "always the same",
+      sent: words,
+      after: "one request",
+    },
+    choices: [
+      { when: "if a replay must have the first value", line: routeLineOf(group, "once") },
+      {
+        when: "if the field may change",
+        line: `journeys.${journey}.volatile: ${JSON.stringify([...volatile, field])}`,
+      },
+    ],
+  };
 }
 
 function tallyOf(group: RouteGroup, trial: RouteTrial, found: Assessment, weighed: WeighedDifference): Tally {

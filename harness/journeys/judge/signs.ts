@@ -4,29 +4,12 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isExtraRow } from "./differences.ts";
-import { cleanOf, isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
-import { countsTries, isInbox, promisesOnce } from "./roles/roles.ts";
+import { countsTries, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
-const FAILED =
-  /(^|[_.-])(fail(ed|ure)?|declined|cancell?ed|error(ed)?|refused|rejected|duplicated?|ignored|skipped|abandoned|void(ed)?|stale|expired)($|[_.-])/i;
-
 type Found = Comparison & { readonly difference: StateDifference };
-
-/** A late event may rightly do less, or other things. It must not undo what the request before it has set. */
-export function isOfOtherOrder({ group, trial, difference }: Found): boolean {
-  if (trial.kind !== "order") return false;
-  if (difference.side !== "other") return true;
-  const { changes = [] } = cleanOf(group, trial.sent.slice(0, 1), trial.story)?.end ?? {};
-  const { change, column, due } = difference;
-  const isUndone = changes.some(
-    ({ place, row, cells }) => place === change.place && row === change.row && cells[column] === due,
-  );
-  // An event that came early was acknowledged, so its sender will not bring it again.
-  const isDropped = changes.every(({ place }) => isInbox(group, place));
-  return !isUndone && !isDropped;
-}
 
 export function isMarkOfRetry({ group, trial, difference }: Found): boolean {
   if (difference.side !== "other" || difference.change.kind !== "insert") return false;
@@ -50,18 +33,6 @@ export function isLeftLock({ group, trial, clean, difference }: Found): boolean 
   const expires = change.expires || (hasTime && group.restored.evidence?.transient.includes(change.place) === true);
   const isLeft = isDisturbed(trial) && isExtraRow(difference) && usualRows(group, clean, change.place).length === 0;
   return isLeft && expires && !hasClearQuantity(group, difference);
-}
-
-/** The row says itself that it had no effect, as a payment with the status `failed` does. */
-export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
-  return Object.values(cells).some((value) => FAILED.test(value ?? ""));
-}
-
-export function isFailedTry({ group, trial, clean, difference }: Found): boolean {
-  const { change } = difference;
-  const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
-  const isOnlyFailedRow = saysFailed(change) && !usualRows(group, clean, change.place).some(saysFailed);
-  return isTry && isExtraRow(difference) && isOnlyFailedRow;
 }
 
 /** Beside the records, nothing is missing, each balance is right, and the further rows of a table add up to zero. */
@@ -106,7 +77,7 @@ export function isWrongQuantity({ group, trial, difference }: Found): boolean {
 }
 
 /** It had a fault, or a lease expired. */
-function isDisturbed({ fault, end }: RouteTrial): boolean {
+export function isDisturbed({ fault, end }: RouteTrial): boolean {
   return fault !== undefined || end.hasExpired === true;
 }
 
@@ -114,7 +85,7 @@ function holdsKey({ restored }: RouteGroup, { change }: StateDifference): boolea
   return restored.evidence?.holdsKey.includes(change.place) ?? true;
 }
 
-function usualRows(group: RouteGroup, clean: RouteTrial, place: string): readonly StateChange[] {
+export function usualRows(group: RouteGroup, clean: RouteTrial, place: string): readonly StateChange[] {
   return [...clean.end.changes, ...writesOnce(group)].filter((one) => one.place === place);
 }
 

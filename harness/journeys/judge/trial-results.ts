@@ -56,6 +56,11 @@ function resultOf(
 }
 
 function ofLevel({ restored }: RouteGroup, found: Assessment): TrialResult {
+  if (!isWrong(found) && found.response?.rule === "key-in-field")
+    return {
+      state: "limit",
+      reason: "another payload gets a success, and the key may name an object. If it is a key, answer `once`",
+    };
   if (!isWrong(found)) return { state: "pass" };
   if (levelOf(found) === "failure") return { state: "fail" };
   const sites = found.differences.flatMap(({ level, rule, difference }) => {

@@ -19,6 +19,8 @@ interface Finding {
   readonly work: keyof typeof WEIGHTS;
   readonly found: string;
   readonly expected: string;
+  /** The field of a replay that has another amount. */
+  readonly field?: string;
 }
 
 export interface WrongResponse extends Finding, Weight {}
@@ -26,7 +28,12 @@ export interface WrongResponse extends Finding, Weight {}
 /** `isRight`: no difference of the state is a failure. */
 export function wrongResponseIn(comparison: Comparison, isRight: boolean): WrongResponse | null {
   const finding = findingIn(comparison, isRight);
-  return finding && { ...finding, ...decided(RESPONSE_POLICY, { ...comparison, kind: finding.kind, isRight }) };
+  return (
+    finding && {
+      ...finding,
+      ...decided(RESPONSE_POLICY, { ...comparison, kind: finding.kind, field: finding.field, isRight }),
+    }
+  );
 }
 
 function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
@@ -34,7 +41,7 @@ function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   if (trial.kind === "variation") return replayOfOtherRequest(comparison);
   if (trial.fault && !hasSuccess(trial)) return lastingRefusal(comparison, isRight);
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
-  return isRight ? (otherResults(comparison) ?? serverError(comparison)) : null;
+  return isRight ? (otherResults(comparison) ?? otherAmount(comparison) ?? serverError(comparison)) : null;
 }
 
 const TOO_MANY_SUCCESSES: Finding = {
@@ -97,6 +104,29 @@ function otherResults({ group, trial }: Comparison): Finding | null {
     work: "equal",
     found: `two successes for one key differ in ${field}`,
     expected: "the same result in each success",
+  };
+}
+
+/** Only where the request meets nothing but its own duplicates, because a replay may show what another request has changed. */
+function otherAmount({ group, trial }: Comparison): Finding | null {
+  const { name } = group;
+  if (trial.sent.some((member) => member !== name)) return null;
+  const [first = {}, twin = {}] = [[name], [name, name]].map(
+    (sent) => cleanOf(group, sent, trial.story)?.end.responses[0]?.amounts,
+  );
+  const all = [...trial.end.responses, trial.end.repeat].map((one) => one?.amounts ?? {});
+  const isSteady = (field: string): boolean => first[field] === twin[field];
+  const field = Object.keys(first).find(
+    (one) => isSteady(one) && all.some((found) => one in found && found[one] !== first[one]),
+  );
+  if (field === undefined) return null;
+  return {
+    kind: "several-results",
+    told: "success-and-refusal",
+    work: "equal",
+    found: `a success for the same key has another value in ${field}`,
+    expected: "the same result in each success",
+    field,
   };
 }
 

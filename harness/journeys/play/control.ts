@@ -6,10 +6,10 @@ import { expiredTokenIn } from "./expired-token.ts";
 /** A clean play no longer equals the recording, even after a restart. */
 export class ControlLost extends Error {}
 
-/** Throws `ControlLost`. */
-export async function control(plays: CleanPlays): Promise<void> {
+/** Throws `ControlLost`. `cure` is tried before a restart, and resolves to whether the request works again. */
+export async function control(plays: CleanPlays, cure?: () => Promise<boolean>): Promise<void> {
   const { target } = plays;
-  if (await plays.control()) return;
+  if ((await plays.control()) || (await cure?.())) return;
   const expired = expiredTokenIn(plays.main.request);
   if (expired !== undefined) throw new ControlLost(expired);
   target.isRestartUseless ||= !(await plays.control({ restarts: true }));

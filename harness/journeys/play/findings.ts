@@ -69,6 +69,10 @@ export class Findings {
     return this.#failuresLike(trial).length > 0;
   }
 
+  hasFailedAt(wrong: string): boolean {
+    return this.#failures.some((one) => one.wrong.includes(wrong));
+  }
+
   hasFailed(family: TrialFamily): boolean {
     return this.#failures.some(({ identity }) => identity.family === family);
   }

@@ -25,6 +25,8 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly tookMs: number;
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
+  /** The fields of its response that each replay must repeat. */
+  readonly amountFields?: readonly string[];
   /** Only for a check of the contract: what the history says about its attempts. */
   readonly attempt?: Partial<Attempt>;
 }

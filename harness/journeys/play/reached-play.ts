@@ -1,6 +1,5 @@
 /** Gives a trial its first play, and tries again if its hold or fault was not reached. */
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import { control } from "./control.ts";
 import { isSamePoint } from "./point-names.ts";
 import type { Played, TrialPlayer } from "./trial-player.ts";
 
@@ -13,13 +12,13 @@ export async function reachedPlay(
   plan: TrialPlan,
   isGuess: boolean,
 ): Promise<Played | "missed" | "absent"> {
-  const { plays, gaps } = player.route;
+  const { gaps } = player.route;
   // After one missed trial the route cannot pass, so more tries would only cost time.
   for (let left = gaps.some(({ trial }) => trial) ? 2 : TRIES; left > 0; left -= 1) {
     const played = await player.play(plan, false);
     if (played !== null) return played;
     if (isGuess) return "absent";
-    await control(plays);
+    await player.control();
     if (isCachedRead(player, plan)) return "absent";
   }
   return "missed";

@@ -1,6 +1,8 @@
 /** What a response tells its client. The recorded response shows what a success looks like on this route. */
+
 import { bodyFields } from "../../model/client/request-fields.ts";
 import type { OnceBy, Reading, ReadResponse } from "../../model/run/route-facts.ts";
+import { isNumeric } from "../../model/run/state-changes.ts";
 import { SAYS_NO } from "../../model/target/english-words.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type Outcome, type Responded, withoutIds } from "../../model/target/operation.ts";
@@ -9,7 +11,7 @@ import { saysInProgress } from "../../model/target/retry-signal.ts";
 import { isRedirect, pageOf } from "../../runner/trials/known-responses.ts";
 import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 
-const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;
+export const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;
 const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
 const IDS_MAX = 8;
 /** What an error inside a 200 means if it has no known code. */
@@ -22,6 +24,7 @@ interface Recorded {
   readonly response: Responded;
   readonly onceBy?: OnceBy | undefined;
   readonly key?: string | undefined;
+  readonly amountFields?: readonly string[];
   /** The fields that differ between two successes, such as a time. */
   readonly varyingFields?: ReadonlySet<string>;
 }
@@ -32,7 +35,12 @@ export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: bo
   if (outcome.kind !== "responded") return { member, reading: "unknown", status: 0 };
   const reading = isFaulted ? readingUnderFault(outcome, recorded) : readingOf(outcome, recorded.response);
   const hasResult = reading === "success" && outcome.status !== 202;
-  return { member, reading, status: statusOf(outcome, recorded.response), ...(hasResult && { ids: idsIn(outcome) }) };
+  return {
+    member,
+    reading,
+    status: statusOf(outcome, recorded.response),
+    ...(hasResult && { ids: idsIn(outcome), ...amountsIn(outcome, recorded) }),
+  };
 }
 
 export function readingOf(response: Responded, recorded: Responded): Reading {
@@ -102,4 +110,14 @@ function idsIn({ body }: Responded): Readonly<Record<string, string>> {
     ([name, value]) => ID_FIELD.test(name) && !ID_OF_A_TRY.test(name) && value !== "null",
   );
   return Object.fromEntries(fields.slice(0, IDS_MAX).map(([name, value]) => [name, hashed(value.replaceAll('"', ""))]));
+}
+
+/** A replay from the database may spell 10 as "10.00". */
+function amountsIn({ body }: Responded, { amountFields = [] }: Recorded): Pick<ReadResponse, "amounts"> {
+  if (amountFields.length === 0) return {};
+  const fields = [...bodyFields(body.text, "")].filter(([name]) => amountFields.includes(name));
+  const plain = (text: string): string => (isNumeric(text) ? String(Number(text)) : text.toLowerCase());
+  return {
+    amounts: Object.fromEntries(fields.map(([name, value]) => [name, hashed(plain(value.replaceAll('"', "")))])),
+  };
 }

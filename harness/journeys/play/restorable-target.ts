@@ -1,4 +1,5 @@
 /** The running service with all that the run owns of it. It takes checkpoints, and restores them in place. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../core/settle-all.ts";
 import type { LockWaits } from "../../environment/databases/lock-waits.ts";
@@ -18,6 +19,7 @@ import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
 import { StartWrites } from "./start-writes.ts";
 import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
+import { StrayWrites } from "./stray-writes.ts";
 import { UserRights } from "./user-rights.ts";
 
 /** A handler may write just after its response. */
@@ -48,6 +50,7 @@ export class RestorableTarget implements AsyncDisposable {
   readonly jobs = new QueueJobs(() => this.checkpoint());
   readonly expiries = new Expiries();
   readonly startWrites = new StartWrites();
+  readonly strays = new StrayWrites();
   readonly gate: Gate;
   /** The environments of a journey share it. */
   noise: Noise;
@@ -158,6 +161,7 @@ export class RestorableTarget implements AsyncDisposable {
   async restore(checkpoint: Checkpoint, options: RestoreOptions = {}): Promise<Checkpoint> {
     this.#stage.signal.throwIfAborted();
     const write = async (): Promise<Checkpoint> => {
+      await this.strays.beforeRestore();
       const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
       const states = this.#shifted(checkpoint, this.first, seconds);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);

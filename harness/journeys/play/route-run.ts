@@ -21,9 +21,9 @@ import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { missedGap } from "../../model/run/trial-situation.ts";
+import { isExtra } from "../../model/run/wrong-place.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { CleanPlays } from "./clean-plays.ts";
-import { control } from "./control.ts";
 import { isWrong } from "./ending/ending.ts";
 import { explainFailure } from "./explain-failure.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
@@ -48,7 +48,7 @@ export class RouteRun {
   readonly turn = new Turn<Played | null>();
   /** The number of the last play in which the recorded request did its work. */
   #provenIn = 0;
-  readonly #player = new TrialPlayer(this);
+  readonly player = new TrialPlayer(this);
 
   constructor(plays: CleanPlays, facts: Facts, findings: Findings) {
     this.findings = findings;
@@ -96,7 +96,14 @@ export class RouteRun {
   }
 
   noteMissed(plan: TrialPlan): void {
-    this.gaps.push(missedGap(this.#player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets)));
+    this.gaps.push(missedGap(this.player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets)));
+  }
+
+  /** The first play with this reference has only met the late write of another trial. */
+  explain(reference: string): void {
+    this.trials = this.trials.map((one) =>
+      one.reference === reference ? { ...one, end: { ...one.end, isExplained: true } } : one,
+    );
   }
 
   hasFailed(family: TrialFamily): boolean {
@@ -105,7 +112,7 @@ export class RouteRun {
 
   /** Throws `ControlLost`. */
   control(): Promise<void> {
-    return control(this.plays);
+    return this.player.control();
   }
 
   /**
@@ -123,9 +130,9 @@ export class RouteRun {
 
   /** Null: it was not reached, or a trial like it has run into a timeout. `isGuess`: its point may not exist. */
   async try(plan: TrialPlan, { isGuess = false } = {}): Promise<Played | null> {
-    if (!this.findings.wouldHang(this.#player.named(plan))) return this.turn.play(plan, () => this.#try(plan, isGuess));
+    if (!this.findings.wouldHang(this.player.named(plan))) return this.turn.play(plan, () => this.#try(plan, isGuess));
     this.noteGap(
-      this.#player.situationOf(plan),
+      this.player.situationOf(plan),
       "limit",
       "a failure of this route makes requests hang. Repair it first",
     );
@@ -135,21 +142,34 @@ export class RouteRun {
   async #try(plan: TrialPlan, isGuess = false): Promise<Played | null> {
     const { findings } = this;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
-    const first = await reachedPlay(this.#player, plan, isGuess);
+    const first = await reachedPlay(this.player, plan, isGuess);
     if (first === "missed") this.noteMissed(plan);
     if (typeof first === "string") return null;
     const { stage } = this.plays.tools;
     const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
     if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;
     if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
-    return this.#decide(plan, first);
+    const endedAtMs = Date.now();
+    const last = await this.#decide(plan, first);
+    if (last !== null && !isWrong(last.review)) this.#noteForLateWrites(plan, first, last, endedAtMs);
+    return last;
+  }
+
+  /** A trial that has ended right may cause a late write. One with a surplus in only its first play may have met one. */
+  #noteForLateWrites(plan: TrialPlan, { play }: Played, last: Played, atMs: number): void {
+    const [route, { strays }] = [this.name, this.plays.target];
+    if (last.play !== play && !play.end.isExplained) {
+      const wrong = this.player.wrongWritesOf(play).filter(isExtra);
+      strays.noteSighting({ route, wrong, atMs, victim: play.trial.marker }, play.base.atMs);
+    }
+    strays.noteTrial({ route, plan, beganAtMs: last.play.base.atMs });
   }
 
   /** Keeps the first play, and gives it a second one if it looks wrong in a new way. */
   async #decide(plan: TrialPlan, first: Played): Promise<Played | null> {
     const { findings } = this;
-    const trial = this.#player.named(plan);
-    const review = this.#isSeen(trial, first.review) ? first.review : await this.#player.reviewInFull(first);
+    const trial = this.player.named(plan);
+    const review = this.#isSeen(trial, first.review) ? first.review : await this.player.reviewInFull(first);
     if (review.level === "note") findings.add(trial, review);
     const mayConfirm = !findings.hasEnoughLike(trial) || this.#failsGate(trial, review);
     const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
@@ -163,7 +183,7 @@ export class RouteRun {
     if (isWrong(second.review) || second.play.end.healedBy) findings.add(trial, review);
     // Work that may only be late must not end the search for a failure.
     if (second.review.level === "failure" && !second.play.end.storedIn) {
-      const stillFails = (): boolean => this.#player.review(second.play).level === "failure";
+      const stillFails = (): boolean => this.player.review(second.play).level === "failure";
       findings.addFailure({ ...trial, wrong: second.review.wrong, isSlow: second.play.isHanging, stillFails });
       this.plays.tools.stage.trialWatch?.fail(this.record());
     }
@@ -194,23 +214,23 @@ export class RouteRun {
   /** The second play, which alone can fail a route. It follows a control, and has all waits. */
   async confirm(plan: TrialPlan, first?: Played): Promise<Played | null> {
     await this.control();
-    const second = await secondPlay(this.#player, plan, first);
+    const second = await secondPlay(this.player, plan, first);
     if (second === null) {
       this.noteMissed(plan);
       return null;
     }
     const { play } = second;
-    if (isWrong(second.review)) await explainFailure(this.#player, plan, second);
+    if (isWrong(second.review)) await explainFailure(this.player, plan, second);
     this.trials.push(play.record());
-    return { play, review: this.#player.review(play) };
+    return { play, review: this.player.review(play) };
   }
 
   /** True: the play was wrong only because a stored time has aged. That column no longer ages. */
   async #isCausedByAge(plan: TrialPlan, wrong: Play): Promise<boolean> {
     if (plan.kind !== "fault") return false;
     const kept = await learnKeptTimes(this.plays, wrong, async () => {
-      const played = await this.#player.play(plan, false);
-      return played && !isWrong(await this.#player.reviewInFull(played)) ? played.play : null;
+      const played = await this.player.play(plan, false);
+      return played && !isWrong(await this.player.reviewInFull(played)) ? played.play : null;
     });
     const reason = "because the service recovers rightly only if those values stay as they are";
     if (kept.length > 0)

@@ -23,6 +23,8 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
     // A race gets one more chance to take another course.
     const isEnough = plan.kind === "fault" || (plan.kind !== "at-once" && right.length > 1);
     if (isEnough && (first ? hasRecovered(second, first.review) : !plan.isIntermittent)) break;
+    // The surplus may be a late write of another trial. A further one must not confirm it.
+    if (right.length === 1 && first?.review.hasSurplus && plan.kind !== "at-once") await player.awaitTimers();
   }
   return right.at(-1) ?? null;
 }

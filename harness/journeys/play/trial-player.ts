@@ -1,13 +1,18 @@
 /** Plays one trial to its end, and asks the judge about it. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { situationOfFamily } from "../../model/run/trial-situation.ts";
+import { isInRedis } from "../../model/run/writes.ts";
+import { isExtra, placeOfWrong, RESPONSE } from "../../model/run/wrong-place.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { identityOf } from "../trials/plans/identify-trial.ts";
+import { control } from "./control.ts";
 import { isWrong } from "./ending/ending.ts";
 import { sendRepeat } from "./ending/final-repeat.ts";
 import { playToTheEnd } from "./ending/play-end.ts";
@@ -17,6 +22,7 @@ import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { takeSteps } from "./play-steps.ts";
 import { groupOf, type RouteSoFar } from "./recorded-group.ts";
 import type { RestoreOptions } from "./restorable-target.ts";
+import { LATE_WRITE_MS } from "./stray-writes.ts";
 
 export interface Played {
   readonly play: Play;
@@ -62,6 +68,7 @@ export class TrialPlayer {
       repeat: () => sendRepeat(play, plays),
     });
     if (play.isDoubtful) return null;
+    if (!isWrong(review)) this.watchUntilRestore(play);
     const mayBeOfStart = review.places.some((place) => plays.target.startWrites.hasUnknownWriteAt(place));
     if (mayBeOfStart && (await plays.learnStartWrites())) return this.play(plan, isSecond, options);
     if (!play.hasMetRateLimit || this.#refusesWith429 || facts.repeat?.status === TOO_MANY_REQUESTS)
@@ -89,6 +96,49 @@ export class TrialPlayer {
     const { agedMs } = play.end;
     if (agedMs !== undefined && isOpen()) await plays.of(this.review(play).nearest, plan, { agedMs });
     return this.review(play);
+  }
+
+  /** Call it when a play has ended right. A job that a poll finds later is no stray write. */
+  watchUntilRestore(play: Play): void {
+    const { name: route, plays } = this.route;
+    const { gate, strays } = plays.target;
+    const { length } = gate.heard;
+    strays.lastLook = async () => {
+      if (gate.job.worker !== undefined || !gate.heard.slice(length).some(({ isDurable }) => isDurable)) return;
+      const now = await plays.target.checkpoint();
+      const wrong = this.wrongWritesOf(
+        play,
+        plays.target.changesOfPlay(play.base, now, (place) => plays.writes(place)),
+      );
+      strays.noteSighting({ route, wrong, atMs: now.atMs }, now.atMs);
+    };
+  }
+
+  /** The places that would fail the play with these changes. A key of Redis may be missing only because time has passed. */
+  wrongWritesOf(play: Play, changes: readonly StateChange[] = play.end.changes): readonly string[] {
+    const { wrong } = this.route.judge.review(groupOf(this.route), { ...play.record(), end: { ...play.end, changes } });
+    const hasExpired = (one: string): boolean => isInRedis({ table: placeOfWrong(one) }) && !isExtra(one);
+    return wrong.filter((one) => placeOfWrong(one) !== RESPONSE && !hasExpired(one));
+  }
+
+  /** A control that a stray write may have hit. Throws `ControlLost`. */
+  async control(): Promise<void> {
+    const { name: route, plays } = this.route;
+    await control(plays, async () => {
+      const [play, atMs] = [plays.lastControl, Date.now()];
+      const wrong = play ? this.wrongWritesOf(play).filter(isExtra) : [];
+      if (wrong.length === 0) return false;
+      await this.awaitTimers();
+      const isCured = await plays.control();
+      if (isCured) plays.target.strays.noteSighting({ route, wrong, atMs }, atMs);
+      return isCured;
+    });
+    if (plays.lastControl) this.watchUntilRestore(plays.lastControl);
+  }
+
+  /** Lets the timers of earlier plays fire. */
+  awaitTimers(ms = LATE_WRITE_MS): Promise<void> {
+    return sleep(ms, undefined, { signal: this.route.plays.tools.stage.signal });
   }
 
   named(plan: TrialPlan): NamedPlan {

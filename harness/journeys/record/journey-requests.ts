@@ -1,4 +1,5 @@
 /** The requests of a recording, each with a name that it has in every run. */
+
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
@@ -7,6 +8,7 @@ import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Checkpoint } from "../play/checkpoint.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RestorableTarget } from "../play/restorable-target.ts";
+import { amountFieldsOf } from "./amount-fields.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
 import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
@@ -49,6 +51,7 @@ export function requestsOf(
     const changes = all.filter((change) => !target.isEqual([change], []));
     const writes = changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`);
     const response = one.outcome?.kind === "responded" ? one.outcome : NO_RESPONSE;
+    const amounts = onceBy === "header" || onceBy === "field" ? amountFieldsOf(one.request, response, changes) : [];
     return {
       ...one,
       ...evidence,
@@ -59,6 +62,7 @@ export function requestsOf(
       answer,
       onceBy,
       response,
+      amountFields: amounts.filter((field) => !journey.volatile?.includes(field)),
       after: one.routeInSuite ? one.settled : (exchanges[index + 1]?.before ?? end),
       changes,
       shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),

@@ -15,6 +15,7 @@ import type { Exchanged } from "./record-test.ts";
 
 const KEY = /idempoten|dedup|repeatability.request/;
 const KEY_FIELD = /(^|_)(request|operation|op|mutation|message|submission|command|client_[a-z]+)_(id|key|token|uuid)$/;
+const OBJECT_FIELD = /(^|_)(message|submission|local|temp|client(_(?!request|mutation|op)[a-z]+)?)_(id|uuid)$/;
 const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery$/;
 const SIGNATURE = /signature|hmac|-sig$/;
 /** Elsewhere a signature in a field may be that of a link or a login. */
@@ -24,6 +25,8 @@ const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|
 export interface OnceEvidence {
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
+  /** The key is in a field such as `message_id`, which may also be the id of an object. */
+  readonly mayNameObject?: boolean;
   /** A changed copy would be refused. */
   readonly isSigned: boolean;
   readonly isScheduled: boolean;
@@ -42,8 +45,15 @@ export function keyAt(request: HttpRequest, { placement }: Contract["key"]): str
 export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: Contract): OnceEvidence {
   const guessed = guessedEvidence(exchanged, route);
   const key = contract && keyAt(exchanged.request, contract.key);
-  if (contract === undefined || key === undefined || key === guessed.key) return guessed;
-  return { ...guessed, key, onceBy: "header" in contract.key.placement ? "header" : "field", isScheduled: false };
+  if (contract === undefined || key === undefined) return guessed;
+  if (key === guessed.key) return { ...guessed, mayNameObject: false };
+  return {
+    ...guessed,
+    key,
+    onceBy: "header" in contract.key.placement ? "header" : "field",
+    isScheduled: false,
+    mayNameObject: false,
+  };
 }
 
 function guessedEvidence({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
@@ -84,5 +94,7 @@ function guessedEvidence({ request, outcome, before, settled }: Exchanged, route
     !route.includes(":id") &&
     SCHEDULED.test(snakeCased(route)) &&
     (fields.length === 0 || /run|cron|internal/.test(route));
-  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
+  const names = fields.flatMap(([name, value]) => (inField && value.includes(inField) ? name : []));
+  const mayNameObject = names.some((name) => OBJECT_FIELD.test(name)) && !names.some((name) => KEY.test(name));
+  return { onceBy, key: inHeader ?? event ?? inField, mayNameObject, isSigned, isScheduled };
 }

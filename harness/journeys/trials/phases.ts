@@ -34,6 +34,8 @@ export interface ListedPhase {
   readonly isBasic?: true;
   /** Only the first environment has Toxiproxy, and the self-check plants its defects in the trials of that one. */
   readonly needsFirstEnvironment?: true;
+  /** When all routes have had it, the run waits for writes that come after their trial. */
+  readonly awaitsLateWrites?: true;
   /** It comes last, because a restart ends the sessions that only the memory of the service holds. */
   readonly restarts?: true;
 }
@@ -110,6 +112,7 @@ const ERRORS: readonly ListedPhase[] = [
     title: "errors",
     situation: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
+    awaitsLateWrites: true,
     scenarios: [
       ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
       ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],

@@ -1,6 +1,7 @@
 /** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
+
+import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
 import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
-import { saysFailed } from "../../journeys/judge/signs.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 

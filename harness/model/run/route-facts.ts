@@ -42,6 +42,10 @@ export interface RouteFacts {
   readonly gaps?: readonly CellGap[];
   /** A scheduler seems to send it, and so sends it again even after a success. */
   readonly isScheduled?: true;
+  /** Its key is known to name a request, and no object. */
+  readonly isPlainKey?: true;
+  /** From the target file: the fields that may differ in a replay. */
+  readonly volatile?: readonly string[];
   /** It is a GET that returns HTML. */
   readonly isPage?: true;
   /** It is an HTML form with a token, so a double click sends the same token twice. */
@@ -103,6 +107,8 @@ export interface ReadResponse {
   readonly status: number;
   /** Hashes of the ids that a success names, by their fields. */
   readonly ids?: Readonly<Record<string, string>>;
+  /** The same for the amounts in a success of a request with a key. */
+  readonly amounts?: Readonly<Record<string, string>>;
 }
 
 export interface TrialEnd {

@@ -20,6 +20,8 @@ export interface TrialPlan {
   readonly withheld?: string;
   /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
   readonly start?: { readonly after: string } | AfterRepeats;
+  /** Only on a checkpoint: it waits this long at its end, even if it is right, because a write comes late. */
+  readonly waitsMs?: number;
   /** Only on a checkpoint: it fails only now and then, so `again` plays it several times. */
   readonly isIntermittent?: true;
   /** Only on a checkpoint: the clean sequences that it may equal. Default: those that explain its responses. */

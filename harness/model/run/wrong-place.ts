@@ -9,3 +9,7 @@ export function wrongAt(place: string, how: string): string {
 export function placeOfWrong(wrong: string): string {
   return wrong.replace(/: [\w-]+$/, "");
 }
+
+export function isExtra(wrong: string): boolean {
+  return wrong === wrongAt(placeOfWrong(wrong), "extra");
+}

@@ -65,6 +65,10 @@ export const journey = z.strictObject({
     .describe(
       "The longest pause of a process that holds a lease or a lock. Shorter leases expire in a trial, and both owners go on. 0: no such trial. Default: 600000",
     ),
+  volatile: z
+    .array(text(/^\//, "a JSON pointer, such as /balance"))
+    .optional()
+    .describe("The fields in which a replay may have another amount than the first response, such as `/balance`"),
   checksContract: z
     .boolean()
     .optional()

@@ -5,6 +5,7 @@ import { ControlLost } from "../../play/control.ts";
 import { expiredTokenIn } from "../../play/expired-token.ts";
 import { LEFT_BY_QUICK } from "../common-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { awaitLateWrites, traceLateWrites } from "../late-writes.ts";
 import { jobOf } from "../own-trials.ts";
 import { isDue, type ListedPhase } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
@@ -28,6 +29,9 @@ export class PhaseRunner {
   readonly #isQuick: boolean;
   #restarts: "none" | "harmless" | "end-sessions" = "none";
 
+  /** The last route of a phase whose late writes have not been awaited yet. */
+  #unawaited: JourneyRoute | undefined;
+
   constructor(shared: Shared, routes: readonly JourneyRoute[], isQuick: boolean) {
     this.#agenda = shared.agenda;
     this.#all = [...shared.routes.values()];
@@ -40,6 +44,8 @@ export class PhaseRunner {
     const { busy, slow } = this.#agenda;
     let restarted: JourneyRoute | undefined;
     for (;;) {
+      const isAwaitDue = phases.every((phase) => !phase.awaitsLateWrites || this.#lacking(phase).length === 0);
+      if (isAwaitDue) await this.#awaitLateWrites();
       const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
       if (open.length === 0 && !this.#agenda.reopen()) return;
       const free = open.filter(({ route }) => !busy.has(route.run.name));
@@ -56,6 +62,20 @@ export class PhaseRunner {
         if (plays.restartCount > restartCount && !plays.restoring.restarts) restarted = route;
       }
     }
+  }
+
+  async #awaitLateWrites(): Promise<void> {
+    const route = this.#unawaited;
+    this.#unawaited = undefined;
+    // A restart before each play ends all timers.
+    if (route === undefined || route.run.facts.notTested || route.run.plays.restoring.restarts) return;
+    await awaitLateWrites(route.run);
+    await this.#traceLateWrites(route);
+  }
+
+  #traceLateWrites(route: JourneyRoute): Promise<void> {
+    const runs = this.#routes.flatMap(({ run }) => (run.facts.notTested ? [] : run));
+    return unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
   }
 
   #lacking({ title }: ListedPhase): readonly JourneyRoute[] {
@@ -76,6 +96,8 @@ export class PhaseRunner {
       run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
       const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
       if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);
+      if (phase.awaitsLateWrites) this.#unawaited = route;
+      await this.#traceLateWrites(route);
     }
     if (!run.facts.notTested) this.#agenda.doneOn(run.name).add(phase.title);
   }

@@ -1,0 +1,65 @@
+/**
+ * What a difference means when an event comes after the request that followed it in the recording. The clean plays of each
+ * request alone show whose work it is.
+ */
+import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
+import { isSurplus, varyingIn } from "./differences.ts";
+import { cleanOf } from "./right-ends.ts";
+import { hasClearQuantity, movesAmount } from "./roles/quantities.ts";
+import { isInbox, isRecord } from "./roles/roles.ts";
+import type { Comparison } from "./violation.ts";
+
+type Changes = readonly StateChange[];
+type Found = Comparison & { readonly difference: StateDifference };
+
+/**
+ * - `harm`: the late event undoes the early request, or the early one was acknowledged and did nothing.
+ * - `doubtful`: a part of the work of one request is lost, or an amount is booked once more.
+ * - `independent`: both do the same kind of work, as two buyers do, so the first to come may win.
+ * - `plausible`: any other difference.
+ */
+type Meaning = "harm" | "doubtful" | "independent" | "plausible";
+
+/** Undefined: the trial keeps the recorded order. */
+export function meaningOfOrder(found: Found): Meaning | undefined {
+  const { group, trial, clean, difference } = found;
+  if (trial.kind !== "order") return undefined;
+  const [early = [], late = []] = trial.sent.map((member) => cleanOf(group, [member], trial.story)?.end.changes);
+  const { place, kind } = difference.change;
+  const differ = (one: Changes, other: Changes): boolean =>
+    differencesBetween(one, other, varyingIn(group, trial)).some(({ change }) => change.place === place);
+  const workOf = (changes: Changes): string =>
+    [...new Set(changes.flatMap((one) => (isInbox(group, one.place) ? [] : `${one.kind} ${one.place}`)))].sort().join();
+  const isDropped = workOf(early) === "" && !hasOwnAmount(found, early);
+  if (difference.side === "other" && (isDropped || isUndone(found, early))) return "harm";
+  if (isRecord(group, difference)) return "plausible";
+  const arePeers = !isDropped && workOf(early) === workOf(late);
+  const hasEarlyWork = differ(clean.end.changes, late);
+  const isEarlyLost = !arePeers && hasEarlyWork && !differ(trial.end.changes, late);
+  // Of two buyers of one seat, the second does nothing in either order.
+  const isLateLost = (!arePeers || hasEarlyWork) && differ(late, []) && !differ(trial.end.changes, early);
+  if (isEarlyLost || (isLateLost && hasClearQuantity(group, difference))) return "doubtful";
+  const isBooking = difference.side === "extra" || (kind === "update" && !arePeers);
+  const isExtraCall = kind === "call" && difference.side === "extra" && !arePeers && differ(clean.end.changes, []);
+  if (isExtraCall || (isBooking && isSurplus(difference) && movesAmount(group, difference))) return "doubtful";
+  return arePeers ? "independent" : "plausible";
+}
+
+/** A row that holds the id of its event may still be the booking. */
+function hasOwnAmount({ group, difference }: Found, early: Changes): boolean {
+  return early.some(
+    (change) => change.place === difference.change.place && hasClearQuantity(group, { change, side: "extra" }),
+  );
+}
+
+/** The early request alone sets the expected value, and its row no longer has it. */
+function isUndone({ group, trial, difference }: Found, early: Changes): boolean {
+  if (difference.side !== "other") return false;
+  const { change, column, due } = difference;
+  // New rows have no identity, so the row of the difference may be that of the other request.
+  const isIntact = (row: StateChange): boolean =>
+    trial.end.changes.some((one) => differencesBetween([one], [row], varyingIn(group, trial)).length === 0);
+  return early.some(
+    (one) => one.place === change.place && one.row === change.row && one.cells[column] === due && !isIntact(one),
+  );
+}

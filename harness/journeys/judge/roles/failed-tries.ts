@@ -1,0 +1,45 @@
+/** A further row may only record a try that failed. A word alone never shows that for a row with an amount. */
+import type { RouteTrial } from "../../../model/run/route-group.ts";
+import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { isExtraRow } from "../differences.ts";
+import { isDisturbed, usualRows } from "../signs.ts";
+import type { Comparison } from "../violation.ts";
+import { isState } from "./names.ts";
+import { movesAmount } from "./quantities.ts";
+
+const FAILED =
+  /(^|[_.-])(fail(ed|ure)?|declined|cancell?ed|error(ed)?|refused|rejected|duplicated?|ignored|skipped|abandoned|void(ed)?|stale|expired)($|[_.-])/i;
+
+type Found = Comparison & { readonly difference: StateDifference };
+
+/** The row says itself that it had no effect, as a payment with the status `failed` does. */
+export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
+  return Object.values(cells).some((value) => FAILED.test(value ?? ""));
+}
+
+/** After a plain retry, a row with an amount needs the word in its status. */
+export function looksLikeFailedTry({ group, trial, clean, difference }: Found): boolean {
+  const { change } = difference;
+  const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
+  if (!isTry || !isExtraRow(difference) || usualRows(group, clean, change.place).some(saysFailed)) return false;
+  const states = Object.fromEntries(Object.entries(change.cells).filter(([column]) => isState(column)));
+  return saysFailed(movesAmount(group, difference) && failedTriesIn(trial) === 0 ? { cells: states } : change);
+}
+
+export function isFailedTry(found: Found): boolean {
+  const { group, trial, difference, differences } = found;
+  if (!looksLikeFailedTry(found)) return false;
+  if (!movesAmount(group, difference)) return true;
+  const { place, cells } = difference.change;
+  const hasStatus = Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
+  const rows = differences.filter((one) => isExtraRow(one) && one.change.place === place);
+  return hasStatus && rows.length <= failedTriesIn(trial);
+}
+
+/** The refusal of a plain duplicate does not count. A job may try again and again after one fault. */
+function failedTriesIn(trial: RouteTrial): number {
+  const { responses, identity } = trial.end;
+  if (isDisturbed(trial)) return Infinity;
+  const hasRivals = new Set(trial.sent).size > 1 || identity?.family === "limit";
+  return hasRivals ? responses.filter(({ reading }) => reading !== "success").length : 0;
+}

@@ -1,0 +1,38 @@
+/** The fields of a recorded response that tell the client what was booked. A replay must not change them. */
+
+import { senseOfColumn } from "../../judge/footprints/usual-names.ts";
+import { bodyFields } from "../../model/client/request-fields.ts";
+import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
+import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
+import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { snakeCased } from "../../model/target/secret-names.ts";
+import { ID_FIELD } from "../play/readings.ts";
+import { fieldsOf } from "./exact-request.ts";
+
+const FIELDS_MAX = 24;
+const CURRENCY = /^[a-z]{3}$/i;
+/** Such a number is more likely a status of HTTP or a time. */
+const NO_AMOUNT = /^(20\d|\d{10,}(\.\d+)?)$/;
+
+/** A number counts if the request has sent it or has stored it in a column, or if its field is named as a quantity. */
+export function amountFieldsOf(
+  request: HttpRequest,
+  { body }: Responded,
+  changes: readonly StateChange[],
+): readonly string[] {
+  const sent = [...fieldsOf(request)];
+  const stored = changes.flatMap(({ cells }) => Object.entries(cells).filter(([column]) => !column.includes("/")));
+  const known = new Set([...sent, ...stored].map(([, value]) => Math.abs(Number(value))));
+  const isAmount = (field: string, value: string): boolean => {
+    const isEcho = sent.some(([name, other]) => field.endsWith(name) && other === value);
+    if (!isNumeric(value)) return isEcho && CURRENCY.test(value);
+    const isNamed = snakeCased(field)
+      .split(/[\W_]/)
+      .some((word) => senseOfColumn(word) === "quantity");
+    const size = Math.abs(Number(value));
+    return isEcho || isNamed || (size > SMALL_NUMBER_MAX && known.has(size) && !NO_AMOUNT.test(value));
+  };
+  return [...bodyFields(body.text, "")]
+    .flatMap(([field, value]) => (!ID_FIELD.test(field) && isAmount(field, value.replaceAll('"', "")) ? field : []))
+    .slice(0, FIELDS_MAX);
+}

@@ -1,0 +1,111 @@
+/**
+ * Traces a write that came after its trial had ended. It plays half of the suspected trials again and waits, until one is
+ * left. That trial then runs with a wait at its end, so the judge sees the write where it belongs.
+ */
+import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
+import { endingWith } from "../../plan/trials/trial-steps.ts";
+import { isWrong } from "../play/ending/ending.ts";
+import { POLL_MS_MAX } from "../play/restorable-target.ts";
+import type { RouteRun } from "../play/route-run.ts";
+import { type EndedTrial, LATE_WRITE_MS, type Sighting } from "../play/stray-writes.ts";
+import { sequenceTrial } from "./plans/route-plans.ts";
+
+/** A timer may fire this much later than it did before. */
+const MARGIN_MS = 500;
+const WAIT_MS_MAX = 10_000;
+
+interface Suspect extends EndedTrial {
+  readonly run: RouteRun;
+}
+
+/** Gives the timers of the last trials time to fire, before a kill or the end of the run removes them. */
+export async function awaitLateWrites(run: RouteRun): Promise<void> {
+  const fromMs = Date.now();
+  const wrong = await wrongAfterWait(run, LATE_WRITE_MS);
+  run.plays.target.strays.noteSighting({ route: run.name, wrong, atMs: Date.now() }, fromMs);
+}
+
+/** `runs`: the routes of this environment that still play clean. */
+export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
+  const { strays } = run.plays.target;
+  for (const sighting of strays.sightings.splice(0)) {
+    const witness = runs.find(({ name }) => name === sighting.route) ?? run;
+    const fresh = sighting.wrong.filter((one) => !strays.traced.has(one) && !witness.findings.hasFailedAt(one));
+    const isTraced = fresh.length > 0 && (await trace({ ...sighting, wrong: fresh }, witness, runs));
+    for (const one of fresh) strays.traced.set(one, isTraced);
+    if (sighting.victim && sighting.wrong.every((one) => strays.traced.get(one))) witness.explain(sighting.victim);
+  }
+}
+
+/** False: no cause was found. */
+async function trace(sighting: Sighting, witness: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
+  const { wrong, atMs, victim } = sighting;
+  const { tools, target } = witness.plays;
+  const places = wrong.map(placeOfWrong).join(", ");
+  tools.stage.trialWatch?.tell(`tracing a late write to ${places}`);
+  const waitMsOf = ([oldest]: readonly EndedTrial[]) =>
+    Math.min(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, WAIT_MS_MAX);
+  const shows = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>
+    (await wrongAfter(some, witness, waitMs)).some((one) => wrong.includes(one));
+  let suspects = sighting.suspects.flatMap((one) =>
+    runs.flatMap((run) => (run.name === one.route ? { ...one, run } : [])),
+  );
+  const situation = suspects.map(({ run, plan }) => run.player.situationOf(plan)).at(-1) ?? "retry";
+  await witness.player.awaitTimers();
+  if (await shows([], waitMsOf(suspects))) {
+    witness.noteGap(
+      situation,
+      "partial",
+      `${places} also changes seconds after a clean request, and that write got no trial`,
+    );
+    return true;
+  }
+  while (suspects.length > 1) {
+    const middle = Math.floor(suspects.length / 2);
+    suspects = (await shows(suspects.slice(middle))) ? suspects.slice(middle) : suspects.slice(0, middle);
+  }
+  const [cause] = suspects;
+  if (cause !== undefined) {
+    const seconds = Math.ceil(waitMsOf(suspects) / 1000);
+    const played = await cause.run.try(
+      endingWith({ ...cause.plan, waitsMs: 1000 * seconds }, `, and a wait of ${seconds} s`),
+    );
+    // A correct service may retry its work late, which does harm only on the checkpoint of another play.
+    if ((played && isWrong(played.review)) || (await shows(suspects))) return true;
+  }
+  const isEffect = (one: string) =>
+    isExtra(one) && !target.noise.mayBeOfTimer({ kind: "insert", place: placeOfWrong(one), cells: {} });
+  // The scorecard already has the trial of a victim.
+  if (victim === undefined && wrong.some(isEffect))
+    witness.noteGap(
+      situation,
+      "undecided",
+      `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
+    );
+  return false;
+}
+
+/** Plays the trials without recording them, and resolves to all that was wrong during them or after them. */
+async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitMs: number): Promise<readonly string[]> {
+  const { strays } = witness.plays.target;
+  const wrong: string[] = [];
+  strays.lastLook = undefined;
+  strays.sightings.length = 0;
+  for (const [index, { run, plan }] of suspects.entries()) {
+    const played = await run.player.play(plan, false);
+    if (played === null) continue;
+    strays.noteTrial({ route: run.name, plan, beganAtMs: played.play.base.atMs });
+    if (index > 0) wrong.push(...run.player.wrongWritesOf(played.play));
+  }
+  wrong.push(...(await wrongAfterWait(witness, waitMs)));
+  return [...wrong, ...strays.sightings.splice(0).flatMap((one) => one.wrong)];
+}
+
+/** A late write may need the rows of a request, so the wait follows a clean one. */
+async function wrongAfterWait({ name, plays, player }: RouteRun, waitMs: number): Promise<readonly string[]> {
+  const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
+  await player.awaitTimers(waitMs);
+  await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+  await play.look();
+  return player.wrongWritesOf(play);
+}
