@@ -32,7 +32,7 @@ test("a route that was safe fails when it runs again, also in an update and from
   );
   await rm(join(directory, "smoke.routes.yaml"));
   const checked = await idemproof(["check", "reports/latest/history.ndjson"], { directory });
-  expect(checked.stdout).toContain("runs again; was safe");
+  expect(checked.stdout).toMatch(/✗ POST \/payouts +✗ [^\n]*runs again$.*: was safe/ms);
 });
 
 test("a new route that calls a provider again is a question, which an update does not answer", async () => {

@@ -61,7 +61,7 @@ test(
     const routes = ["extensions", "topups", "checkouts", "cards", "comments", "rooms"];
     const { code, output, results } = await (await studio("studio", routes, { FIXED: "1" })).run();
     expect([code, new Set(Object.values(results))], output).toEqual([0, new Set(["pass"])]);
-    expect(output).toMatch(/checkouts .*not compared, because it varies: members.balance/);
+    expect(output).toMatch(/checkouts \((\d+)\).*^ +\1 [^\n]*not compared, because it varies: members.balance/ms);
     expect(output).toContain("tickets (records of keys)");
   },
   TIMEOUT_MS,

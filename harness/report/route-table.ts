@@ -9,11 +9,12 @@ import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
 import { routesBeside } from "../model/target/untested.ts";
 import type { JourneyReport } from "./journey-report.ts";
-import { operationRows } from "./operation-rows.ts";
+import { operationRows } from "./operations/operation-rows.ts";
 import type { Report } from "./report.ts";
 import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 
 const UNREACHED = "not tested: no journey reaches it";
+const PARTLY = "tested with only some of the operations or groups of this route";
 const LISTS = ["operations", "notes", "serverErrors", "obstacles", "roles", "notCompared", "trials"] as const;
 const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 
@@ -27,7 +28,7 @@ export function routesIn(
   const groups = routeGroupsIn(scenarios);
   const rows = run?.groupKinds?.includes("journey")
     ? journeys.rows(judgement, report)
-    : operationRows(judgement, report);
+    : withSharedTicks(operationRows(judgement, report));
   const reason = "not tested: it is in `untested` of the target file";
   const untested = (run?.untested ?? []).map(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
@@ -49,6 +50,23 @@ function unreachedRows(groups: readonly RouteGroup[], listed: readonly string[])
       (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
     )
     .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
+}
+
+/** A cell without a trial does not take away the tick that another row of its route has earned. */
+export function withSharedTicks(rows: readonly ReportedRoute[]): readonly ReportedRoute[] {
+  return rows.map((row) => {
+    const ticks = rows
+      .flatMap(({ route, cells = [] }) => (route === row.route ? cells : []))
+      .filter(({ state }) => state === "pass");
+    const cells = row.cells?.map((cell) => {
+      const isShared =
+        cell.state === "limit" &&
+        cell.trials.length === 0 &&
+        ticks.some(({ situation }) => situation === cell.situation);
+      return isShared ? { ...cell, state: "pass" as const, reason: PARTLY } : cell;
+    });
+    return { ...row, ...(cells && { cells }) };
+  });
 }
 
 /** The rows of one route become one, with the worst result. */

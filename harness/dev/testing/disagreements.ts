@@ -44,6 +44,7 @@ export function disagreementsIn(judgement: Judgement): readonly string[] {
   };
   const claims = [
     ...ofExitCode(report, views),
+    ...ofScorecard(report),
     ...ofFormats(views),
     ...HARM_IDS.flatMap((harm) => ofHarm(harm, judgement, report, views)),
     ...ofKeys(judgement, views),
@@ -74,6 +75,17 @@ function ofExitCode({ verdict }: Report, { verbose, junit }: Views): readonly Cl
     ["the summary has a cross exactly if the exit code is 1", hasCross === (code === 1)],
     ["JUnit has a failure exactly if the exit code is 1", junit.includes("<failure") === (code === 1)],
     ["JUnit has an error with exit code 3, and none with 0", code === 1 || junit.includes("<error") === (code === 3)],
+  ];
+}
+
+function ofScorecard({ verdict, routes = [] }: Report): readonly Claim[] {
+  const cells = routes.flatMap((one) => one.cells ?? []);
+  const has = (state: string): boolean => cells.some((one) => one.state === state);
+  const ticks = cells.filter(({ state }) => state === "pass");
+  return [
+    ["a cell fails only if the run does", !has("fail") || verdict === "fail"],
+    ["a pass has no undecided cell", !has("undecided") || verdict !== "pass"],
+    ["each tick has a right trial", ticks.every(({ trials }) => trials.some(({ result }) => result === "right"))],
   ];
 }
 

@@ -9,10 +9,9 @@ import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
 import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
-import { joinedCells, type ScoreCell, type SituationId } from "../../model/run/scorecard.ts";
+import { joinedCells, type ScoreCell } from "../../model/run/scorecard.ts";
+import { columnsOfScenario } from "../../report/operations/scenario-columns.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
-
-const COLUMNS: Readonly<Record<string, SituationId>> = {};
 
 const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
   uncheckedRoutes(history, findings),
@@ -62,7 +61,7 @@ function cellOf(history: History, state: "fail" | "undecided", reason: string): 
     result: state === "fail" ? "failed" : state,
     detail: reason,
   } as const;
-  return { situation: COLUMNS[scenario] ?? "retry", state, reason, trials: [trial] };
+  return { situation: columnsOfScenario(scenario)[0] ?? "retry", state, reason, trials: [trial] };
 }
 
 function isBrokenOn(route: string, { verdict, history }: Finding): boolean {

@@ -77,10 +77,10 @@ test("a failure offers one command, and --verbose the others", () => {
   expect(commandsIn(terminalReport({ ...given, invariants }, PLAIN))).toEqual(["debug", "replay", "rerun"]);
 });
 
-test("the page of a pass says first what was and was not tested", () => {
+test("the page of a pass begins with its scorecard", () => {
   const page = htmlReport(
     reportOfRoutes([{ route: "POST /orders" }, { route: "POST /refunds", answer: "untested" }]),
     [],
   );
-  expect(page).toMatch(/What was tested.*What was not tested.*POST \/refunds.*id="routes"/s);
+  expect(page).toMatch(/id="routes".*POST \/refunds.*What was tested.*What was not tested/s);
 });

@@ -37,16 +37,15 @@ test("the requests of one route share a row with the worst result, and untested 
     junitReport(report),
     htmlReport(report, []),
   ])
-    expect(view).toMatch(/\/ship.*same response.*\/cart.*a clean play got 401.*\/refunds/s);
+    expect(view).toMatch(/\/ship.*same response.*\/cart(?=.*a clean play got 401).*\/refunds/s);
 });
 
-test("a pass has at most ten lines beside its routes, and --verbose has the other notes", () => {
+test("a pass shows its first five server errors, and --verbose has the other notes", () => {
   const report = reportOfRoutes(
     Array.from({ length: 14 }, (_, index) => ({ route: `POST /r${index}`, statuses: [201, 500], trial: RACE.trial })),
   );
   const brief = briefReport(report, PLAIN);
-  expect(brief).toMatch(/^note: .*more: --verbose.*\n.*\nPASS /m);
-  expect(brief.trimEnd().split("\n").length).toBeLessThanOrEqual(14 + 10);
+  expect(brief).toMatch(/--verbose has 9 more notes\n(note: .*\n){5}report: .*\nPASS /);
   expect(terminalReport(report, PLAIN).match(/^note: .*gets 500/gm)).toHaveLength(14);
   expect(report.watched?.omitted.join()).not.toContain("500");
 });
@@ -222,8 +221,8 @@ test("a server error in a race is the first note", () => {
     expect(/note: .*/.exec(view)?.[0]).toContain("gets 500");
 });
 
-test("the brief form has the first trial that was not reached, and --verbose has all", () => {
+test("a trial that was not reached has a footnote, and --verbose lists all", () => {
   const report = reportOfRoutes([{ ...PAY, missedTrials: ["a kill", "a lost reply"] }]);
-  expect(briefReport(report, PLAIN)).toContain("not reached: a kill (and 1 more)");
+  expect(briefReport(report, PLAIN)).toMatch(/^ {2}\d .*(not|never) reached/m);
   expect(terminalReport(report, PLAIN)).toContain("not reached: a lost reply");
 });

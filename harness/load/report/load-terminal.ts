@@ -23,6 +23,7 @@ const STATES = {
   inconclusive: "inconclusive",
   unknown: "inconclusive",
 } as const;
+const NO_SCORECARD = "a load has no scorecard: `idemproof run` tests each route in each situation";
 /** The page lists all. */
 const DISRUPTIONS_MAX = 12;
 
@@ -37,7 +38,7 @@ export function loadTerminal(
   const colors = pc.createColors(color);
   const { result, violations, thresholds, disruptions, notes } = report;
   const blocks = [
-    [colors.bold(report.headline.join(" ")), ...watchedLines(report)],
+    [colors.bold(report.headline.join(" ")), ...watchedLines(report), colors.dim(NO_SCORECARD)],
     proofLines(proofBlocks(report.proof ?? []), colors),
     aligned(stepTable(report)),
     aligned(operationTable(report)),

@@ -11,7 +11,7 @@ import type { Report, ReportedViolation } from "../report.ts";
 import { testedAmong } from "../reported-route.ts";
 import { resultOf } from "../reporters/failures/known-text.ts";
 import type { Warning } from "../reporters/questions.ts";
-import { joinedRoutes } from "../route-table.ts";
+import { joinedRoutes, withSharedTicks } from "../route-table.ts";
 import { joinedSummary } from "./join-summaries.ts";
 import { idIn, type JoinedReport, textsFromParts } from "./report-parts.ts";
 import { isIdleShard } from "./shard-report.ts";
@@ -54,7 +54,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     .filter(({ report }) => report === undefined || busy.length === 0 || !isIdleShard(report))
     .map(({ name, folder, report }) => ({ name, folder, summary: report?.summary }));
   const { unresolved, ...counts } = together(parts.map(reconciliationOf));
-  const routes = joinedRoutes(reports.flatMap((one) => one.routes ?? []));
+  const routes = joinedRoutes(withSharedTicks(reports.flatMap((one) => one.routes ?? [])));
   const watched = joinedWatched(reports);
   return {
     ...base,

@@ -13,7 +13,7 @@ import { commandLines, type Line, shownFailure } from "./failures/shown-failure.
 import { isKnown, type ToldCause, toldCauses } from "./failures/told-causes.ts";
 import { nextSteps } from "./gaps/next-steps.ts";
 import { type Case, junitXml, type Suite } from "./junit-xml.ts";
-import { keyNotes } from "./key-lines.ts";
+import { keyRows } from "./key-table.ts";
 import { partsLines } from "./parts-text.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
@@ -84,9 +84,13 @@ export function junitReport(given: Report): string {
 
 function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Suite[] {
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
-  const cases = routeRows(report).map(({ route, state, text, notes }) => {
+  const cases = routeRows(report).map(({ route, state, text, notes, cells }) => {
     const own = { routes: report.routes?.filter((one) => one.route === route) };
-    const leftOut = [...keyNotes(own), ...leftOutOfRoutes(own), ...testedLines(report)];
+    const ofCells = cells.flatMap((one) =>
+      one.reason && one.state !== "impossible" ? `${one.situation}: ${one.reason}` : [],
+    );
+    const ofKeys = keyRows(own).map(([situation, result]) => `its key, ${situation}: ${result}`);
+    const leftOut = [...ofCells, ...ofKeys, ...leftOutOfRoutes(own), ...testedLines(report)];
     const failures = textOf(
       violations.filter((one) => (one.route?.name ?? one.operation) === route),
       causes,

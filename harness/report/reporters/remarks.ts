@@ -24,14 +24,12 @@ export interface Remark {
   readonly kind: "warning" | "unwatched" | "partial" | "coverage" | "detail";
   /** One line. */
   readonly text: string;
-  /** Of the remarks with one topic, the brief form has only the first. */
-  readonly topic?: "missed-trial";
   /** Each is one line of the target file, or a flag, that resolves it. */
   readonly fixes?: readonly string[];
 }
 
 const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[] = [
-  // A pass has ten lines. Return one remark for the whole run, not one for each scenario.
+  // A pass has few lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   repeatRemarks,
   loadRemarks,
@@ -46,13 +44,18 @@ const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[]
         fixes: choices.map(({ when, line }) => `${line} (${when})`),
       })),
   (part, whole) => omittedIn(part, reportsIn(whole)).map((text) => ({ kind: "unwatched", text })),
-  ({ watched: { missedTrials = [] } = {} }) =>
-    missedTrials.map((words) => ({ kind: "unwatched", topic: "missed-trial", text: `not reached: ${words}` })),
+  missedRemarks,
   unjudgedRemarks,
   ({ watched: { tables = [] } = {} }) =>
     tables.length > TABLES_NAMED_MAX ? [{ kind: "detail", text: `tables: ${tables.join(", ")}` }] : [],
   (report) => excusedLines(report).map((text) => ({ kind: "detail", text })),
 ];
+
+/** A footnote names the first of each cell. An older report has no cells. */
+function missedRemarks({ watched, routes = [] }: Report): readonly Remark[] {
+  const kind = routes.some(({ cells }) => cells) ? "detail" : "partial";
+  return (watched?.missedTrials ?? []).map((words) => ({ kind, text: `not reached: ${words}` }));
+}
 
 /** The roles of writes that no check counts. */
 const UNJUDGED = { background: "it also changes without a request", varies: "not the same for each request" };

@@ -1,33 +1,35 @@
-/** The table of routes in words. Every format prints these rows. */
+/** The result of each route in words. The scorecard and JUnit are made from these rows. */
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
 import { worstOf } from "../reported-route.ts";
 import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
-import { keyNotes } from "./key-lines.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
 
 export interface RouteRow {
   readonly route: string;
-  readonly method: string;
-  readonly path: string;
   readonly state: Report["verdict"] | "known";
   /** In an older report, a route passes although its repeat is not safe. It gets no tick. */
   readonly mark: RouteRow["state"];
+  /** Its repeat and its reason in one line. */
   readonly text: string;
+  /** What a repeat does. `short` is for a narrow table. */
+  readonly repeat: { readonly words: string; readonly short: string } | undefined;
+  readonly reason: string | undefined;
+  readonly cells: NonNullable<ReportedRoute["cells"]>;
   /** How the summary counts it. */
   readonly count: keyof typeof COUNTS;
   readonly notes: readonly string[];
 }
 
 const REPEATS = {
-  "same-response": "same response",
-  "changes-nothing": "changes nothing",
-  "other-response": "another response",
-  refused: "refused",
-  "server-error": "server error",
-  "runs-again": "runs again",
+  "same-response": { words: "same response", short: "same" },
+  "changes-nothing": { words: "changes nothing", short: "no-op" },
+  "other-response": { words: "another response", short: "other" },
+  refused: { words: "refused", short: "denied" },
+  "server-error": { words: "server error", short: "error" },
+  "runs-again": { words: "runs again", short: "reruns" },
 };
 
 const COUNTS = {
@@ -57,22 +59,25 @@ export function routeRows(report: Report): readonly RouteRow[] {
     return harm ?? (report.known && broken.size > 0 ? `breaks the contract (${[...broken].join(", ")})` : undefined);
   };
   return (report.routes ?? []).map((one) => {
-    const { route, result, status = 0, notes = [] } = one;
+    const { route, result, status = 0, notes = [], cells = [] } = one;
     // An older report calls a server error a refusal.
     const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // A known failure must not hide a new one on its route.
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;
-    const [method = "", ...path] = route.split(" ");
     const state = result === "fail" && isAllKnown(report, one) ? "known" : result;
-    const ofRepeat =
-      repeat &&
-      `${REPEATS[repeat]}${repeat === "refused" || repeat === "server-error" ? ` (${status || "no response"})` : ""}`;
-    const text = [ofRepeat, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
+    const ofRepeat = repeat && repeatInWords(repeat, status);
+    const text = [ofRepeat?.words, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
     const mark = state === "pass" && isUnsafe ? "skip" : state;
     const count = mark !== "skip" || repeat === undefined ? mark : isUnsafe ? repeat : "unproved";
-    return { route, method, path: path.join(" "), state, mark, count, text, notes };
+    return { route, state, mark, count, text, repeat: ofRepeat, reason, cells, notes };
   });
+}
+
+function repeatInWords(repeat: keyof typeof REPEATS, status: number): RouteRow["repeat"] {
+  const { words, short } = REPEATS[repeat];
+  if (repeat !== "refused" && repeat !== "server-error") return { words, short };
+  return { words: `${words} (${status || "no response"})`, short: status >= 400 ? String(status) : short };
 }
 
 export interface ShownRoutes {
@@ -100,7 +105,7 @@ export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | 
 /** A server error comes first, because it may be a lost request. */
 export function allNotes(report: Report): readonly string[] {
   const { serverErrors, others } = notesOfRoutes(report);
-  return [...serverErrors, ...keyNotes(report), ...leftOutOfRoutes(report), ...report.notes, ...others];
+  return [...serverErrors, ...leftOutOfRoutes(report), ...report.notes, ...others];
 }
 
 /** At most one line, for a run with a suite. */

@@ -9,8 +9,8 @@ import { singleQuestions } from "./questions.ts";
 export const TABLES_NAMED_MAX = 6;
 const FILE = /^file:/;
 
-/** Such as `watched the tables orders, users; calls to stripe, mail`. */
-export function watchedText(report: Report): string {
+/** Such as `watched the tables orders, users; calls to stripe, mail`. `isShort`: it only counts the tables. */
+export function watchedText(report: Report, isShort = false): string {
   const candidates = candidatesIn(report);
   if (placesIn(report).length === 0 && candidates.length > 0)
     return `watched ${fewNames(candidates, TABLES_NAMED_MAX)}, which may be the effect`;
@@ -20,7 +20,7 @@ export function watchedText(report: Report): string {
     return "read no effects, because the time of --budget was over";
   return isResponsesOnly(report)
     ? "watched no effects: this run judged responses only, so it can miss a duplicate effect"
-    : `watched ${placesIn(report).join("; ")}`;
+    : `watched ${placesIn(report, isShort).join("; ")}`;
 }
 
 export function isResponsesOnly(report: Report): boolean {
@@ -39,12 +39,19 @@ function candidatesIn({ verdict, watched, weakEvidence }: Report): readonly stri
   return verdict === "inconclusive" ? [...new Set(names.filter(isUnclear))] : [];
 }
 
-function placesIn(report: Report): readonly string[] {
+function placesIn(report: Report, isShort = false): readonly string[] {
   if (report.starts !== undefined) return report.books.effects ? ["the effects in the mock API"] : [];
   const groups = report.watched?.groups ?? [];
   const reads = groups.filter(({ hasRead }) => hasRead).map(({ name }) => `the read request of ${name}`);
   const sources = sourcesOf(report);
   const tables = isKeylessRun(report) ? writtenFirst(sources.tables, report) : sources.tables;
+  const { length } = tablesAndFiles(tables)[0];
+  if (isShort && length > 1)
+    return [
+      `${length} tables`,
+      ...namedPlaces({ ...sources, tables: tables.filter((name) => FILE.test(name)) }),
+      ...reads,
+    ];
   return [...namedPlaces({ ...sources, tables }), ...reads];
 }
 

@@ -107,14 +107,16 @@ test("a status that may have another meaning is no pass, also if another route h
     { result: "inconclusive", reason: expect.stringContaining("gets 400") },
     { result: "inconclusive", reason: expect.stringContaining("gets 429") },
   ]);
+  const open = report.routes?.map(({ cells = [] }) => cells.find(({ state }) => state === "undecided")?.situation);
+  expect(open).toEqual([undefined, "payload", "at-once"]);
 });
 
 test("without a contract, a run says what the service does and what it could not try, and only harm fails", async () => {
   const flags = ["--only", "duplicates-against-slow-handler,missing-key,same-key-other-caller"];
   const { report, stdout, stderr } = await run(["in-flight"], { size: "small" }, flags, ["alice"]);
   expect(report).toMatchObject({ verdict: "pass", invariants: [{ id: "ends-as-clean-sequence" }] });
-  expect(stdout).toContain("keys of POST /in-flight: a duplicate in flight: 423; no key: 400");
-  expect(stdout).toContain("not checked: another user (the test has one user)");
+  expect(stdout).toMatch(/a duplicate in flight +423 +POST \/in-flight\n +no key +400 /);
+  expect(stdout).toMatch(/another user +not checked: the test has one user/);
   expect(stdout).toContain("--only left out all trials but repeats, held duplicates, other users");
   expect(stderr).toContain("`size` has no effect");
 });

@@ -65,6 +65,10 @@ function keyQuestions({ name, resentCalls = [] }: RelatedGroup): readonly Questi
   return resentCalls.map((call) => keyQuestion(name, call));
 }
 
+export function groupObstacles(group: RelatedGroup): readonly string[] {
+  return isRouteGroup(group) ? [] : obstaclesOf(evidenceOf(group));
+}
+
 /** Why the trials of a group cannot show a pass. */
 function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] {
   const [main] = stories;

@@ -32,6 +32,8 @@ interface GapTopic {
   readonly topic: string;
   /** The flag, or the line of the target file, that adds the check. Left out: it does not apply to this service. */
   readonly fix?: string;
+  /** What adds the check to a run with `--url`. */
+  readonly flag?: string;
   /** The entry of the target file that enables scenarios. */
   readonly entry?: string;
   /** Default: `RANKS.optional`. */
@@ -101,6 +103,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "one-replica": {
     topic: "races between replicas",
     fix: "start.replicas: 2",
+    flag: "a second --url",
     entry: "start.replicas",
     rank: RANKS.likely,
   },
@@ -121,6 +124,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-outcome": {
     topic: "a used key with another payload",
     fix: "operations.<name>.outcome: [/amount]",
+    flag: "--outcome /amount",
     entry: "operations.<name>.outcome",
     rank: RANKS.likely,
   },

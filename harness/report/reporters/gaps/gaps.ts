@@ -13,6 +13,7 @@ export interface Gap {
   readonly topic: string;
   /** The flag, or the line of the target file, that adds the check. */
   readonly fix?: string;
+  readonly flag?: string;
   /** One of `RANKS`. */
   readonly rank: number;
 }
@@ -53,11 +54,11 @@ export function gapsOf(checks: Checks): Gaps {
   const topics = Object.entries(GAP_TOPICS)
     .flatMap(([kind, topic]) => (found.has(kind) ? topic : []))
     .map((topic) => ({ rank: RANKS.optional, ...topic, ...topic.seen?.(checks) }))
-    .map(({ topic, fix, rank }) => ({ topic, rank, fix: fixFor(fix, checks) }));
+    .map(({ topic, fix, flag, rank }) => ({ topic, flag, rank, fix: fixFor(fix, checks) }));
   const unexercised = idle.filter(isOther).map(({ id }) => id);
   const nothing = `${counted(unexercised.length, "check")} could not run: ${fewNames(unexercised)}`;
   const ranked: readonly Gap[] = [
-    ...topics.flatMap(({ topic, fix, rank }) => (fix ? { topic, fix, rank } : [])),
+    ...topics.flatMap(({ topic, fix, flag, rank }) => (fix ? { topic, fix, rank, ...(flag && { flag }) } : [])),
     ...byReason(skipped.filter(isOther)).map((topic) => ({ topic, rank: RANKS.likely })),
     ...(unexercised.length > 0 ? [{ topic: nothing, rank: RANKS.optional }] : []),
   ].sort((one, other) => other.rank - one.rank);

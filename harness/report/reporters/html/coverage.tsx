@@ -6,20 +6,31 @@ import { knownLines } from "../failures/known-text.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
+import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scenarios.ts";
 import { skipCountLines } from "../gaps/skip-counts.ts";
 import { partsLines } from "../parts-text.ts";
 import { type Remark, remarksOf, remarkText } from "../remarks.ts";
+import { leftOutOfRoutes } from "../route-limits.ts";
+import { notesOfRoutes } from "../route-rows.ts";
+import { isSaidIn, scorecardOf } from "../scorecard.ts";
 
 /** `gaps`: further ones, which come first. */
 export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonly string[] }): VNode {
-  const { inconclusive, unchecked, inapplicable } = gapsOf(report);
-  const steps = nextSteps(report);
+  const { unchecked, inapplicable } = gapsOf(report);
+  const card = scorecardOf(report);
+  const isNew = (text: string): boolean => !isSaidIn(card, text);
+  const inconclusive = [...openBesideScorecard(report), ...obstaclesBesideScorecard(report)];
+  const steps = nextSteps(report).filter(isNew);
   const first = [...gaps, ...inconclusive.map((gap) => `Inconclusive: ${gap}`), ...steps];
-  const others = unchecked.filter((gap) => !steps.includes(gap));
+  const others = unchecked.filter((gap) => !steps.includes(gap) && isNew(gap));
   return (
     <div>
       <h2>What was not tested</h2>
-      {first.length === 0 && <p>This run suggests no further check.</p>}
+      {first.length === 0 && (
+        <p>
+          {card.footnotes.length > 0 ? "See the footnotes of the scorecard." : "This run suggests no further check."}
+        </p>
+      )}
       <Facts facts={first} />
       {skipCountLines(report).map((line) => (
         <p key={line} class="soft">{`${sentence(line)}.`}</p>
@@ -40,7 +51,13 @@ export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonl
 /** `isGapShown`: the page has already said what was left out. */
 export function Remarks({ report, isGapShown }: { report: Report; isGapShown?: boolean }): VNode | null {
   const remarks = remarksOf(report).filter((one) => !(isGapShown && isGap(one)));
-  return <Facts facts={[...partsLines(report).map(sentence), ...knownLines(report), ...remarks.map(remarkText)]} />;
+  const { serverErrors, others } = notesOfRoutes(report);
+  const notes = [...serverErrors, ...(isGapShown ? [] : leftOutOfRoutes(report)), ...others].map(
+    (note) => `Note: ${note}`,
+  );
+  return (
+    <Facts facts={[...partsLines(report).map(sentence), ...knownLines(report), ...remarks.map(remarkText), ...notes]} />
+  );
 }
 
 export function isGap({ kind }: Remark): boolean {

@@ -56,6 +56,17 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
     }
   });
 
+  test("the failure stands above the scorecard, whose cell opens its trials without scripts", async () => {
+    const { page } = await opened({ javaScriptEnabled: false, reducedMotion: "reduce" });
+    expect(await page.locator("main > :first-child").getAttribute("class")).toBe("cause first");
+    const shown = page.locator(".trials:visible");
+    expect(await shown.count()).toBe(0);
+    await page.getByRole("link", { name: "retry: failed" }).click();
+    expect(await shown.innerText()).toContain("failed tested");
+    await shown.getByRole("link", { name: "Close" }).click();
+    expect(await shown.count()).toBe(0);
+  });
+
   test("nothing is requested, and no script of a response runs", async () => {
     const { page, requests } = await opened();
     expect(requests).toEqual([pathToFileURL(file).href]);
@@ -68,6 +79,7 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
   ] as const)("axe finds nothing in the %s page of %d pixels", async (colorScheme, width) => {
     const { page } = await opened({ colorScheme, viewport: { width, height: 720 } });
     await page.evaluate("for (const fold of document.querySelectorAll('details')) fold.open = true");
+    await page.evaluate("location.hash = 'route-1-1'");
     const { violations } = await new AxeBuilder({ page }).analyze();
     expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
     expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);

@@ -10,9 +10,11 @@ import { CauseSection } from "./failures/cause-section.tsx";
 import { Fit } from "./fit.tsx";
 import { Footer } from "./footer.tsx";
 import { headlineOf } from "./headline.ts";
+import { Keys } from "./keys.tsx";
 import { Limits } from "./limits.tsx";
 import { readable } from "./readable.ts";
 import { Routes } from "./routes.tsx";
+import { Reasons } from "./summary.tsx";
 import { Top } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
 
@@ -43,30 +45,39 @@ function pageOf({ report, stories }: PageProps): string {
   const { verdict, shard } = report;
   const title =
     causes[0]?.headline ?? (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
+  const [worst, ...others] = causes.map(({ cause, story }, index) => {
+    const following = causes[index + 1];
+    const next = following && {
+      id: following.cause.lead.id,
+      headline: following.headline,
+    };
+    return (
+      <CauseSection
+        key={cause.lead.id}
+        cause={cause}
+        story={story}
+        report={report}
+        isFirst={index === 0}
+        next={next ?? null}
+      />
+    );
+  });
   return documentOf(
     `${title} · ${report.target}`,
     <>
       <Top report={report} />
       <main>
-        {causes.length === 0 ? <VerdictSection report={report} /> : <Routes report={report} />}
+        {worst ?? <VerdictSection report={report} />}
+        {worst && report.starts === undefined && (
+          <section id="scorecard" aria-labelledby="scorecard-says">
+            <h2 id="scorecard-says">Scorecard</h2>
+            <Reasons report={report} />
+            <Routes report={report} />
+            <Keys report={report} />
+          </section>
+        )}
         <Fit report={report} />
-        {causes.map(({ cause, story }, index) => {
-          const following = causes[index + 1];
-          const next = following && {
-            id: following.cause.lead.id,
-            headline: following.headline,
-          };
-          return (
-            <CauseSection
-              key={cause.lead.id}
-              cause={cause}
-              story={story}
-              report={report}
-              isFirst={index === 0}
-              next={next ?? null}
-            />
-          );
-        })}
+        {others}
         <Limits report={report} />
         <Checked report={report} />
       </main>

@@ -1,68 +1,131 @@
-/** The table of routes, with their notes. A route that failed links to its cause. */
+/** The scorecard with its footnotes. A route that failed links to its cause, and each cell to its trials. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { toldCauses } from "../failures/told-causes.ts";
-import { keyNotes, keyResponses } from "../key-lines.ts";
-import { leftOutOfRoutes } from "../route-limits.ts";
-import { foldedRoutes } from "../route-rows.ts";
+import { sentence, toldCauses } from "../failures/told-causes.ts";
+import { MEANINGS, type ScoreRow, scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
+import { CellTrials } from "./cell-trials.tsx";
+import { Facts } from "./coverage.tsx";
+import { Scrollable } from "./scrollable.tsx";
 
-/** `isGapShown`: the page has already said what was left out. */
-export function Routes({ report, isGapShown }: { report: Report; isGapShown?: boolean }): VNode | null {
-  const { rows, folded } = foldedRoutes(report);
-  if (rows.length === 0 && folded === undefined) return null;
-  // A hundred such rows would push the first failure off the screen.
+/** The cells share this limit, so that the page stays small. report.json has all trials. */
+const TRIALS_MAX = 5_000;
+
+export function Routes({ report }: { report: Report }): VNode {
+  const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
+  if (rows.length === 0 && folded === undefined) return <Facts facts={withoutScorecard(report).map(sentence)} />;
   const unreached = (report.routes ?? []).filter(({ isUnreached }) => isUnreached);
   const causes = toldCauses(report);
-  const leftOut = isGapShown ? keyResponses(report) : [...keyNotes(report), ...leftOutOfRoutes(report)];
+  const causeOf = (route: string) => {
+    const names = [route, ...(report.routes?.find((one) => one.route === route)?.operations ?? [])];
+    return causes.find(({ lead, others }) =>
+      [lead, ...others].some((one) => names.includes(one.route?.name ?? one.operation ?? "")),
+    )?.lead.id;
+  };
+  const trialsMax = Math.ceil(
+    TRIALS_MAX / rows.flatMap(({ cells }) => cells).filter(({ trials }) => trials.length > 0).length,
+  );
   return (
-    <table id="routes">
-      <thead>
-        <tr>
-          <th>Route</th>
-          <th>A repeat</th>
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map(({ route, mark, text, notes }) => {
-          const cause = causes.find(({ lead, others }) =>
-            [lead, ...others].some((one) => (one.route?.name ?? one.operation) === route),
-          );
-          return (
-            <tr key={route} class={mark}>
-              <th scope="row" class="mono">
-                <b>{MARKS[mark]}</b>
-                {` ${route}`}
-              </th>
-              <td>
-                {cause ? <a href={`#${cause.lead.id}`}>{text}</a> : text}
-                {notes.map((note) => (
-                  <p key={note} class="soft">{`Note: ${note}`}</p>
-                ))}
-              </td>
+    <div class="scorecard">
+      <Scrollable label="Routes and situations">
+        <table id="routes">
+          <thead>
+            <tr>
+              <th>Route</th>
+              {columns.map(({ title, meaning }) => (
+                <th key={title} class="cell" title={meaning}>
+                  {title}
+                </th>
+              ))}
+              <th>A repeat</th>
             </tr>
-          );
-        })}
-        {folded !== undefined && (
-          <tr class="skip">
-            <td colSpan={2}>
-              <details>
-                <summary>{folded}</summary>
-                <p class="mono">{unreached.map(({ route }) => route).join(", ")}</p>
-              </details>
-            </td>
-          </tr>
-        )}
-      </tbody>
-      {leftOut.length > 0 && (
-        <tfoot>
-          {leftOut.map((note) => (
-            <tr key={note}>
-              <td colSpan={2} class="soft">{`Note: ${note}`}</td>
-            </tr>
+          </thead>
+          <tbody>
+            {rows.map((row, index) => (
+              <Route
+                key={row.route}
+                row={row}
+                id={`route-${index + 1}`}
+                cause={causeOf(row.route)}
+                columns={columns.length}
+                trialsMax={trialsMax}
+              />
+            ))}
+          </tbody>
+        </table>
+      </Scrollable>
+      {legend.length > 0 && (
+        <p class="legend">
+          {legend.map((one) => (
+            <span key={one}>
+              <b class={one}>{MARKS[one]}</b>
+              {` ${MEANINGS[one]}`}
+            </span>
           ))}
-        </tfoot>
+          <span>Each mark opens its trials.</span>
+        </p>
       )}
-    </table>
+      {footnotes.length > 0 && (
+        <ol class="footnotes">
+          {footnotes.map((text) => (
+            <li key={text}>{text}</li>
+          ))}
+        </ol>
+      )}
+      {folded !== undefined && (
+        <details>
+          <summary>{folded}</summary>
+          <p class="mono">{unreached.map(({ route }) => route).join(", ")}</p>
+        </details>
+      )}
+    </div>
+  );
+}
+
+interface RouteProps {
+  readonly row: ScoreRow;
+  readonly id: string;
+  /** The id of its worst failure. */
+  readonly cause: string | undefined;
+  readonly columns: number;
+  readonly trialsMax: number;
+}
+
+/** The style shows a row of trials while the address of the page names it, so this needs no script. */
+function Route({
+  row: { route, mark, footnote, cells, repeat, text },
+  id,
+  cause,
+  columns,
+  trialsMax,
+}: RouteProps): VNode {
+  return (
+    <>
+      <tr id={id}>
+        <th scope="row" class="mono">
+          <b class={mark}>{MARKS[mark]}</b> {cause ? <a href={`#${cause}`}>{route}</a> : route}
+          {footnote && <sup>{footnote}</sup>}
+        </th>
+        {cells.map((cell, index) => (
+          <td key={cell.title} class="cell">
+            <a
+              href={`#${id}-${index + 1}`}
+              aria-label={`${cell.title}: ${MEANINGS[cell.mark]}${cell.footnote ? `, footnote ${cell.footnote}` : ""}`}
+            >
+              <b class={cell.mark}>{MARKS[cell.mark]}</b>
+              {cell.footnote && <sup>{cell.footnote}</sup>}
+            </a>
+          </td>
+        ))}
+        {cells.length > 0 ? <td class="nowrap">{repeat?.words}</td> : <td colSpan={columns + 1}>{text}</td>}
+      </tr>
+      {cells.map((cell, index) => (
+        <tr key={cell.title} id={`${id}-${index + 1}`} class="trials">
+          <td colSpan={columns + 2}>
+            <CellTrials cell={cell} rowId={id} trialsMax={trialsMax} />
+          </td>
+        </tr>
+      ))}
+    </>
   );
 }

@@ -134,12 +134,28 @@ caption { text-align: start; color: var(--soft); font-size: 12px; padding-top: 1
 td.n, th.n { text-align: end; }
 .nowrap { white-space: nowrap; }
 h1.route { font-size: 24px; line-height: 30px; -webkit-line-clamp: 6; }
-#routes { margin-top: 12px; }
-#routes th, #routes td { padding-block: 4px; overflow-wrap: anywhere; }
-#routes th:first-child { width: 36%; }
-#routes b { color: var(--fault); }
-#routes .pass b { color: var(--held); }
-#routes .fail, #routes .fail b { color: var(--harm); }
+#routes th, #routes td, #keys th, #keys td { padding-block: 3px; }
+#routes tbody th { min-width: 150px; overflow-wrap: anywhere; }
+#routes tr > th:first-child { position: sticky; left: 0; z-index: 1; background: var(--bg); padding-inline-end: 8px; }
+#routes tr { scroll-margin-top: 30vh; }
+#routes .cell { width: 6%; padding: 0 4px; text-align: center; white-space: nowrap; }
+#routes .cell + :not(.cell) { padding-inline-start: 16px; }
+#routes .cell a { display: block; position: relative; min-width: 32px; padding-block: 3px; text-decoration: none; }
+#routes .cell a:hover { background: var(--work-tint); }
+#routes sup { color: var(--soft); font-size: 11px; line-height: 0; margin-inline-start: 2px; }
+#routes .cell sup { position: absolute; top: 9px; }
+#routes .trials:not(:target) { display: none; }
+#routes .trials { background: var(--raised); }
+.trials div { position: sticky; left: 0; max-width: calc(100vw - 48px); padding: 8px 12px; overflow-wrap: anywhere; }
+.trials li { margin-top: 4px; }
+.scorecard b { color: var(--fault); }
+.scorecard b.pass { color: var(--held); }
+.scorecard b.fail { color: var(--harm); }
+.scorecard b.impossible { color: var(--soft); }
+.legend { display: flex; flex-wrap: wrap; gap: 0 20px; margin-top: 8px; color: var(--soft); }
+.footnotes { list-style: decimal; margin-top: 8px; padding-inline-start: 24px; overflow-wrap: anywhere; }
+#keys { margin-top: 24px; }
+#keys td { overflow-wrap: anywhere; }
 #fit { margin-block: 4px 16px; }
 #fit th, #fit td { padding-block: 4px; }
 #fit td { overflow-wrap: anywhere; }

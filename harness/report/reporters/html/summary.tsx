@@ -51,3 +51,15 @@ export function Questions({ report }: { report: Report }): VNode | null {
     </ul>
   );
 }
+
+/** Why the run as a whole is not decided, or did not reach its end. */
+export function Reasons({ report: { reasons } }: { report: Report }): VNode | null {
+  if (reasons.length === 0) return null;
+  return (
+    <ul class="reasons">
+      {reasons.map((reason) => (
+        <li key={reason}>{reason}</li>
+      ))}
+    </ul>
+  );
+}

@@ -37,6 +37,7 @@ export function Top({ report }: { report: Report }): VNode {
           {first && (
             <a href={`#${first.lead.id}`}>{counted(causes.length, first.isKnown ? "known problem" : "problem")}</a>
           )}
+          {first && report.routes && <a href="#scorecard">Scorecard</a>}
           <a href="#checked">{first ? "What was tested" : "All checks"}</a>
         </nav>
       </div>

@@ -5,30 +5,27 @@ import { isJourneyRun, isKeylessRun } from "../../parts/report-parts.ts";
 import { shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
+import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";
 import { routeCounts } from "../route-rows.ts";
+import { watchedText } from "../watched-text.ts";
 import { Remarks } from "./coverage.tsx";
+import { Keys } from "./keys.tsx";
 import { Routes } from "./routes.tsx";
-import { Questions } from "./summary.tsx";
+import { Questions, Reasons } from "./summary.tsx";
 import { Tested } from "./tested.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {
-  const { reasons } = report;
   return (
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
-      <p class="lead">{leadOf(report)}</p>
-      {reasons.length > 0 && (
-        <ul class="reasons">
-          {reasons.map((reason) => (
-            <li key={reason}>{reason}</li>
-          ))}
-        </ul>
-      )}
+      <p class="lead">{`${leadOf(report)} ${sentence(watchedText(report))}.`}</p>
+      <Reasons report={report} />
       <Questions report={report} />
+      <Routes report={report} />
+      <Keys report={report} />
       <Tested report={report} />
-      <Routes report={report} isGapShown />
       <Remarks report={report} isGapShown />
     </section>
   );

@@ -18,14 +18,14 @@ import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
-import { allNotes, foldedRoutes, testedLines } from "../route-rows.ts";
+import { allNotes } from "../route-rows.ts";
+import { isSaidIn, scorecardOf } from "../scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
+import { MARKS, scorecardMarkdown } from "./markdown-scorecard.ts";
 import { proofMarkdown } from "./proof-markdown.ts";
-
-const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖" };
 
 export function markdownReport(given: Report): string {
   const report = printable(given);
@@ -35,7 +35,7 @@ export function markdownReport(given: Report): string {
     `${!hasContract(report) ? "" : `Contract ${contractText(report)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...contractFit(report),
-    ...routes(report),
+    ...scorecardMarkdown(report),
     ...summary(report),
     ...proofMarkdown(proofOfRun(report)),
     `**${cell(sentence(watchedText(report)))}.**`,
@@ -87,15 +87,6 @@ function contractFit(report: Report): string[] {
   return lines.length === 0 ? [] : [`${FIT_TITLE}:`, "", ...lines, ""];
 }
 
-function routes(report: Report): string[] {
-  const { rows: shown, folded } = foldedRoutes(report);
-  const rest =
-    folded === undefined ? [] : [`| ${MARKS.skip} ${cell(folded)} | not tested. The HTML and JSON reports list all |`];
-  const rows = shown.map(({ mark, route, text }) => `| ${MARKS[mark]} ${cell(route)} | ${cell(text)} |`);
-  const tested = testedLines(report).flatMap((line) => [line, ""]);
-  return rows.length === 0 ? [] : [...tested, "| Route | A repeat |", "| --- | --- |", ...rows, ...rest, ""];
-}
-
 function summary(report: Report): string[] {
   const rows = summaryRows(report).map(({ state, label, text }) => `| ${MARKS[state]} ${label} | ${cell(text)} |`);
   return rows.length === 0 ? [] : ["| Looked for | Result |", "| --- | --- |", ...rows, ""];
@@ -114,8 +105,9 @@ function marked(state: keyof typeof MARKS): string {
 
 function gaps(report: Report): string[] {
   const { unchecked, inapplicable } = gapsOf(report);
-  const steps = nextSteps(report);
-  const others = unchecked.filter((gap) => !steps.includes(gap));
+  const card = scorecardOf(report);
+  const steps = nextSteps(report).filter((step) => !isSaidIn(card, step));
+  const others = unchecked.filter((gap) => !steps.includes(gap) && !isSaidIn(card, gap));
   return [
     ...skipCountLines(report).flatMap((line) => [`${sentence(line)}.`, ""]),
     ...(steps.length > 0

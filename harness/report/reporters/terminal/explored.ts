@@ -6,6 +6,7 @@ import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { caseText, scenariosRunText } from "../failures/interleaving-text.ts";
 import { resultOf } from "../failures/known-text.ts";
+import { gapsOf } from "../gaps/gaps.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
@@ -46,7 +47,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     ...remarksOf(report)
       .filter(({ kind }) => kind !== "detail")
       .map(remarkText),
-    ...[...report.reasons, ...inconclusiveReason(report, report.verdict)].map((reason) =>
+    ...[...report.reasons, ...inconclusiveReason(report, report.verdict, gapsOf(report).inconclusive)].map((reason) =>
       colors.yellow(reasonLine(reason, report.verdict)),
     ),
     lastLine(report, exitCode, figuresOf(report, options), colors),

@@ -21,7 +21,7 @@ test("a pass has at most ten lines however much it has to say, and counts what i
   const notes = Array.from({ length: 40 }, (_, index) => `remark ${index}\nmore`);
   const lines = linesOf({ ...passed, notes, weakEvidence: notes.map((message) => ({ message, choices: [] })) });
   expect(lines.length).toBeLessThanOrEqual(10);
-  expect(lines.join("\n")).toMatch(/^warning: remark 0.*^note: remark 0.*\(and \d\d more: --verbose\)\nreport: /ms);
+  expect(lines.join("\n")).toMatch(/--verbose has \d\d more notes$.*^warning: remark 0.*^note: remark 0/ms);
 });
 
 test("every format says what was watched, what was not, and how to settle a warning", () => {

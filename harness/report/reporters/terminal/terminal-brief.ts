@@ -1,7 +1,6 @@
 /** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
 
 import pc from "picocolors";
-import { grouped } from "../../../core/grouped.ts";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -9,32 +8,37 @@ import { knownLines, resultOf } from "../failures/known-text.ts";
 import { sentence, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { fewNames } from "../few-names.ts";
 import { isOnlyAssumed } from "../fit-rows.ts";
-import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
-import { keyNotes } from "../key-lines.ts";
+import { openBesideScorecard } from "../gaps/open-scenarios.ts";
+import { keyRows } from "../key-table.ts";
 import { printable } from "../printable.ts";
 import { isUnproved, proofOfRun } from "../proof-table.ts";
 import { type Remark, remarksOf, remarkText } from "../remarks.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
-import { foldedRoutes, notesOfRoutes, routeCounts } from "../route-rows.ts";
+import { notesOfRoutes } from "../route-rows.ts";
+import { isSaidIn, type Scorecard, scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
-import { watchedText } from "../watched-text.ts";
+import { isResponsesOnly, watchedText } from "../watched-text.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { fitLines } from "./terminal-fit.ts";
-import { obstacleLines, routeLines } from "./terminal-routes.ts";
+import { footnoteLines, gridLines, keyTableLines, legendText } from "./terminal-scorecard.ts";
 import type { Colors } from "./terminal-style.ts";
 import {
   harmLines,
   inconclusiveReason,
   keyLines,
+  obstacleLines,
   openQuestionLines,
   summaryLines,
   titleLine,
 } from "./terminal-summary.ts";
+import { fits, LINE_CHARACTERS_MAX } from "./wrapped.ts";
 
-/** Beside its routes and its open questions. */
-const PASS_LINES_MAX = 10;
+/** Beside the tables and the open questions. Details fill a pass up to this length. */
+const PASS_LINES_MAX = 6;
+/** For what the user must know even about a pass. They come on top if the footnotes leave no room. */
+const PASS_REMARKS_MAX = 5;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
 /** For a run that does not pass. */
@@ -48,33 +52,65 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
-  const routes = foldedRoutes(report);
-  const head = [
-    ...failureLines(report, options, colors),
-    titleLine(report, colors),
-    ...routeLines(routes, colors),
-    coverageLine(report),
-    ...keyNotes(report, true),
-    ...leftOutOfRoutes(report, MASKED_NAMES_MAX).map((line) => `${colors.yellow("note:")} ${line}`),
-    ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
-    ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
-  ];
+  const card = scorecardOf(report);
+  const titles = titleLines(report, card, colors);
+  const footnotes = footnoteLines(card, LINE_CHARACTERS_MAX);
   const end = [
     ...obstacleLines(report).map(colors.yellow),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
     ...summaryLines(report, result, options, colors),
   ];
-  const room = result === "pass" ? PASS_LINES_MAX + routes.rows.length - head.length - end.length : REMARK_LINES_MAX;
-  const remarks = fewOf(remarkLists(report, result, options, colors), room, colors);
-  return `${[...head, ...remarks, ...openQuestionLines(report, colors), ...fitLines(report, colors), ...end].join("\n")}\n`;
+  const lists = remarkLists(report, result, options, colors);
+  const remarks = inTurns(lists, result === "pass" ? PASS_REMARKS_MAX : REMARK_LINES_MAX);
+  const details = detailLines(report, colors);
+  // The line about what was watched takes one.
+  const room = PASS_LINES_MAX - 1 - [titles, footnotes, remarks, end].flat().length;
+  const shown =
+    result === "pass"
+      ? details.filter(fits).slice(0, Math.max(0, room))
+      : details.slice(0, REMARK_LINES_MAX - remarks.length);
+  const lines = [
+    ...failureLines(report, options, colors),
+    ...titles,
+    ...gridLines(card, colors),
+    ...footnotes,
+    ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX),
+    watchedLine(report, lists.flat().length + details.length - remarks.length - shown.length, colors),
+    ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
+    ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
+    ...remarks,
+    ...shown,
+    ...openQuestionLines(report, colors),
+    ...fitLines(report, colors),
+    ...end,
+  ];
+  return `${lines.join("\n")}\n`;
 }
 
-function coverageLine(report: Report): string {
-  if (!isJourneyRun(report) && !report.routes?.length) return watchedText(report);
-  const trials = isJourneyRun(report)
-    ? (report.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked ?? 0)
-    : 0;
-  return `${routeCounts(report)}. ${sentence(watchedText(report))}${trials > 0 ? ` (${counted(trials, "trial")})` : ""}`;
+function titleLines(report: Report, card: Scorecard, colors: Colors): Lines {
+  const [title, legend] = [titleLine(report, colors), `    ${legendText(card, colors)}`];
+  if (card.legend.length === 0) return [title, ...withoutScorecard(report)];
+  return fits(title + legend) ? [title + legend] : [title, legend];
+}
+
+/** `hidden`: how many remarks only `--verbose` has. If the names of the tables make the line too long, it counts them. */
+function watchedLine(report: Report, hidden: number, colors: Colors): string {
+  const checked = report.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked;
+  const trials = isJourneyRun(report) && checked ? ` (${counted(checked, "trial")})` : "";
+  const more = hidden === 0 ? "" : colors.dim(`. --verbose has ${counted(hidden, "more note")}`);
+  const lineOf = (text: string): string => `${report.routes?.length ? sentence(text) : text}${trials}${more}`;
+  const named = lineOf(watchedText(report));
+  return fits(named) || !isJourneyRun(report) ? named : lineOf(watchedText(report, true));
+}
+
+function remarksOfKind(report: Report, ...kinds: readonly Remark["kind"][]): Lines {
+  return remarksOf(report)
+    .filter(({ kind }) => kinds.includes(kind))
+    .map(remarkText);
+}
+
+function noted(notes: Lines, colors: Colors): Lines {
+  return notes.map((note) => `${colors.yellow("note:")} ${note}`);
 }
 
 /** The most important list comes first. */
@@ -84,40 +120,58 @@ function remarkLists(
   options: TerminalOptions,
   colors: Colors,
 ): readonly Lines[] {
-  const remarks = (...kinds: readonly Remark["kind"][]): Lines =>
-    remarksOf(report)
-      .filter(({ kind }) => kinds.includes(kind))
-      .map(remarkText);
-  const noted = (note: string): string => `${colors.yellow("note:")} ${note}`;
   // The rows of a journey say these things for each route.
   const ofOperations = (lines: Lines): Lines => (isJourneyRun(report) ? [] : lines);
   const tolerated = briefCauses(report).filter(
     ({ isAdvice, isKnown, lead }) => (isAdvice || isKnown) && !(isJourneyRun(report) && lead.route),
   );
   // The summary prints the first reason itself.
-  const inconclusive = gapsOf(report).inconclusive.slice(inconclusiveReason(report, result).length);
-  const steps = result === "fail" ? [] : nextSteps(report, options.isNarrowed);
-  const { serverErrors, others } = notesOfRoutes(report);
+  const inconclusive = openBesideScorecard(report).slice(inconclusiveReason(report, result).length);
+  const card = scorecardOf(report);
+  // Most next steps are lines of a target file, which a run with `--url` lacks.
+  const isDirect = report.recipe?.source.kind === "direct" && card.columns.length > 0;
+  const steps = result === "fail" || isDirect ? [] : nextSteps(report, options.isNarrowed);
   return [
     unwatchedLines(report),
-    serverErrors.map(noted),
+    noted(notesOfRoutes(report).serverErrors, colors),
     knownLines(report),
     [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
     ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),
     result === "fail" ? [] : unprovedLines(report),
-    remarks("warning").map(colors.yellow),
-    report.notes.map(noted),
-    remarks("partial", "coverage"),
-    others.map(noted),
-    ofOperations(steps.map((step) => `not tested: ${step}`)),
+    remarksOfKind(report, "warning").map(colors.yellow),
+    noted([...unreviewedOf(report), ...report.notes], colors),
+    [...remarksOfKind(report, "partial"), ...ofOperations(remarksOfKind(report, "coverage"))],
+    ofOperations(steps.filter((step) => !isSaidIn(card, step)).map((step) => `not tested: ${step}`)),
   ];
 }
 
-/** What the summary by harm and the proof add to the table of routes. */
+/** What excuses a difference, and is in no snapshot that the owner has reviewed. */
+function unreviewedOf({ routes = [] }: Report): Lines {
+  const guessed = routes.map((one) => ({
+    ...one,
+    roles: one.roles?.filter(({ source }) => source === "name"),
+    notCompared: [],
+  }));
+  return leftOutOfRoutes({ routes: guessed });
+}
+
+function detailLines(report: Report, colors: Colors): Lines {
+  const routes = report.routes?.map((one) => ({
+    ...one,
+    roles: one.roles?.filter(({ source }) => source !== "name"),
+    olderSnapshot: undefined,
+  }));
+  return [
+    ...noted([...notesOfRoutes(report).others, ...leftOutOfRoutes({ routes }, MASKED_NAMES_MAX)], colors),
+    ...(isJourneyRun(report) ? remarksOfKind(report, "coverage") : []),
+  ];
+}
+
+/** What the summary by harm and the proof add to the scorecard. */
 function unprovedLines(report: Report): Lines {
-  const harms = summaryRows(report).filter(
-    ({ id, state }) => state === "skip" && ["twice", "lost", "rules"].includes(id),
-  );
+  // The line about what was watched says if no effect was.
+  const ids = isResponsesOnly(report) ? ["rules"] : ["twice", "lost", "rules"];
+  const harms = summaryRows(report).filter(({ id, state }) => state === "skip" && ids.includes(id));
   const places = proofOfRun(report).flatMap(({ rows }) => rows.filter(isUnproved).map(({ name }) => name));
   return [
     ...(places.length > 0
@@ -145,18 +199,13 @@ function failureLines(report: Report, options: TerminalOptions, colors: Colors):
 
 /** One line, so that no limit hides a store. */
 function unwatchedLines(report: Report): Lines {
-  const remarks = remarksOf(report).filter(({ kind }) => kind === "unwatched");
-  const few = [...grouped(remarks, ({ topic, text }) => topic ?? text).values()].map(([{ text }, ...others]) =>
-    others.length === 0 ? text : `${text} (and ${others.length} more)`,
-  );
-  return few.length === 0 ? [] : [remarkText({ kind: "unwatched", text: few.join("; ") })];
+  const texts = new Set(remarksOf(report).flatMap(({ kind, text }) => (kind === "unwatched" ? text : [])));
+  return texts.size === 0 ? [] : [remarkText({ kind: "unwatched", text: [...texts].join("; ") })];
 }
 
-/** The lists take turns. The last line says how many are left out. */
-function fewOf(lists: readonly Lines[], room: number, colors: Colors): Lines {
+/** The lists take turns until the room is full. */
+function inTurns(lists: readonly Lines[], room: number): Lines {
   const all = lists.flatMap((lines) => lines.map((line, turn) => ({ line, turn })));
-  const kept = all.toSorted((one, other) => one.turn - other.turn).slice(0, Math.max(1, room));
-  const lines = all.filter((one) => kept.includes(one)).map(({ line }) => line);
-  const more = all.length - lines.length;
-  return more === 0 ? lines : lines.with(-1, `${lines.at(-1)}  ${colors.dim(`(and ${more} more: --verbose)`)}`);
+  const kept = all.toSorted((one, other) => one.turn - other.turn).slice(0, room);
+  return all.filter((one) => kept.includes(one)).map(({ line }) => line);
 }

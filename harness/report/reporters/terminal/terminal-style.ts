@@ -8,14 +8,14 @@ export function colorsOf(hasColor: boolean): Colors {
   return pc.createColors(hasColor);
 }
 
-export const MARKS = { pass: "✓", fail: "✗", inconclusive: "?", skip: "–", known: "!" };
+export const MARKS = { pass: "✓", fail: "✗", inconclusive: "?", skip: "–", known: "!", impossible: "·" };
 
-type State = Report["verdict"] | "known";
+type State = Report["verdict"] | "known" | "impossible";
 
 export function mark(state: State, colors: Colors): string {
   return paint(state, colors)(MARKS[state]);
 }
 
 export function paint(state: State, { green, red, yellow, dim }: Colors): (text: string) => string {
-  return { pass: green, fail: red, inconclusive: yellow, skip: dim, known: yellow }[state];
+  return { pass: green, fail: red, inconclusive: yellow, skip: dim, known: yellow, impossible: dim }[state];
 }

@@ -7,8 +7,8 @@ import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { stateOf } from "../failures/known-text.ts";
 import { toldCauses } from "../failures/told-causes.ts";
-import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
+import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scenarios.ts";
 import { partsLines } from "../parts-text.ts";
 import { questionLines, questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
@@ -60,9 +60,24 @@ export function nextStepLines(report: Report, { isNarrowed }: { isNarrowed?: boo
   return steps.length === 0 ? [] : [colors.bold("to check next:"), ...steps];
 }
 
+/** What keeps the routes of a journey from passing, as far as the scorecard does not say it. */
+export function obstacleLines(report: Report): readonly string[] {
+  const { ending, scenarios } = report;
+  if (scenarios.some(({ id, skipKind }) => id.endsWith("journey") && skipKind === "no-time"))
+    return [
+      "--budget ended the run before each route had all its trials. Give it more time, or use --route or --shard",
+    ];
+  if (ending !== "done" || scenarios.some(({ skipKind }) => skipKind === "bail")) return [];
+  return obstaclesBesideScorecard(report).map((one) => `inconclusive: ${one}`);
+}
+
 /** One inconclusive scenario makes a run inconclusive, even if no invariant is. */
-export function inconclusiveReason(report: Report, result: Verdict): readonly string[] {
-  const [reason] = gapsOf(report).inconclusive;
+export function inconclusiveReason(
+  report: Report,
+  result: Verdict,
+  open = openBesideScorecard(report),
+): readonly string[] {
+  const [reason] = open;
   if (result !== "inconclusive" || report.reasons.length > 0 || reason === undefined) return [];
   const count = report.scenarios.filter(({ verdict }) => verdict === "inconclusive").length;
   if (count === 0) return [`a check is inconclusive: ${reason}`];

@@ -8,18 +8,28 @@ import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
 import { toldCauses } from "../failures/told-causes.ts";
 import { foldedSkips } from "../gaps/folded-skips.ts";
 import { gapsOf } from "../gaps/gaps.ts";
+import { keyRows } from "../key-table.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
-import { allNotes, routeRows } from "../route-rows.ts";
+import { allNotes } from "../route-rows.ts";
+import { scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { watchedText } from "../watched-text.ts";
 import type { Ending } from "./last-line.ts";
 import { proofLines } from "./proof-terminal.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { fitLines } from "./terminal-fit.ts";
-import { obstacleLines, routeLines } from "./terminal-routes.ts";
+import { footnoteLines, gridLines, keyTableLines, legendText } from "./terminal-scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
-import { harmLines, keyLines, nextStepLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import {
+  harmLines,
+  keyLines,
+  nextStepLines,
+  obstacleLines,
+  openQuestionLines,
+  summaryLines,
+  titleLine,
+} from "./terminal-summary.ts";
 
 /** A longer reason is shown once, and later lines refer to the first scenario that has it. */
 const REPEATED_CHARACTERS_MAX = 80;
@@ -55,10 +65,15 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
 
 function head(report: Report, colors: Colors): string[] {
   const notes = allNotes(report);
+  const card = scorecardOf(report, true);
   const lines = [
     titleLine(report, colors),
     watchedText(report),
-    ...routeLines({ rows: routeRows(report) }, colors),
+    ...withoutScorecard(report),
+    ...gridLines(card, colors),
+    ...(card.legend.length > 0 ? [`    ${legendText(card, colors)}`] : []),
+    ...footnoteLines(card),
+    ...keyTableLines(keyRows(report), colors),
     ...obstacleLines(report),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));

@@ -1,0 +1,81 @@
+/** Why a column of an operation lacks trials, and the flag or the line of the target file that adds them. */
+
+import type { RunFacts } from "../../model/run/event.ts";
+import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
+import type { SkipKind } from "../../model/run/skip-kind.ts";
+import type { Report } from "../report.ts";
+import { RANKS } from "../reporters/gaps/gap-topics.ts";
+import { type Gap, gapsOf, gapText } from "../reporters/gaps/gaps.ts";
+import { scenariosThatEarn } from "./scenario-columns.ts";
+
+type Scenario = Report["scenarios"][number];
+type Lack = Pick<CellGap, "kind" | "reason">;
+
+/** With these, a scenario has brought about its situation, and only lacks a source of effects. */
+const OF_SOURCES: readonly (SkipKind | undefined)[] = [
+  "no-effects",
+  "no-effects-query",
+  "no-totals",
+  "no-records",
+  "no-calls",
+];
+
+const OF_KEYS: readonly string[] = ["payload", "user", "expiry"];
+const NEEDS_FILE = "what needs a target file, such as a database error or a second user → idemproof init";
+
+/** It was skipped, or it passed without the check that it is for. */
+export function provesNothing({ verdict, skipKind }: Scenario): boolean {
+  return verdict === "skip" || (skipKind !== undefined && !OF_SOURCES.includes(skipKind));
+}
+
+/** What a tick leaves out, if that can hide harm in any service. */
+export function leftOutOf(column: SituationId, report: Report): string | undefined {
+  const [gap] = gapsAmong(scenariosIn(column, report).filter(provesNothing), report);
+  return gap?.fix && gap.rank >= RANKS.likely ? `not tested: ${wordsFor(gap, report)}` : undefined;
+}
+
+/** For a cell in which no trial was reached. */
+export function lackIn(column: SituationId, report: Report, run: RunFacts | null): Lack {
+  if (run?.isRelated && OF_KEYS.includes(column))
+    return { kind: "impossible", reason: "a group tests objects, and has no such situation" };
+  if (run?.isReceiver && column === "user") return { kind: "impossible", reason: "a delivery has no user" };
+  if (run?.isReceiver && column === "payload") return { kind: "impossible", reason: "an event keeps its payload" };
+  return { kind: "limit", reason: `not tested: ${whyUntested(column, report, run)}` };
+}
+
+function whyUntested(column: SituationId, report: Report, run: RunFacts | null): string {
+  if (report.shard) return "this shard has no such trial → idemproof merge";
+  if (report.ending !== "done") return "the run did not get that far";
+  if (report.fuzz && report.verdict === "fail") return "the search ended at its failure";
+  if (report.fuzz) return "no generated sequence had this situation → idemproof run";
+  if (run?.explores) return "`explore` had no such trial → idemproof run";
+  if (run?.isRelated) return "its group had no such trial → a journey has more kinds of trials";
+  const all = scenariosIn(column, report);
+  const skipped = all.filter(provesNothing);
+  const [plainest] = all;
+  if (plainest === undefined) return "the other scenarios → run without --only and --except";
+  if (!provesNothing(plainest))
+    return column === "payload"
+      ? "a used key with another payload → give this operation an `outcome`, or put it first"
+      : "its scenarios used another operation → put this one first in the target file";
+  if (plainest.skipKind === "not-promised") return "the contract promises nothing here → name another contract";
+  const ranked = gapsAmong(skipped, report);
+  const needsStart = ["errors", "crash", "lease"].includes(column) && ranked[0]?.rank === RANKS.blind;
+  const gap = (needsStart ? undefined : gapsAmong([plainest], report)[0]) ?? ranked[0];
+  return gap ? wordsFor(gap, report) : (plainest.reasons[0] ?? `${plainest.id} was skipped`);
+}
+
+function scenariosIn(column: SituationId, { scenarios }: Report): readonly Scenario[] {
+  return scenariosThatEarn(column).flatMap((id) => scenarios.filter((one) => one.id.split("@")[0] === id));
+}
+
+/** The most important one first. */
+function gapsAmong(scenarios: readonly Scenario[], { watched, orders }: Report): readonly Gap[] {
+  return gapsOf({ scenarios, invariants: [], watched, orders }).ranked;
+}
+
+/** A run with `--url` has no target file to add a line to. */
+function wordsFor(gap: Gap, { recipe }: Report): string {
+  if (recipe?.source.kind !== "direct" || gap.fix === undefined || gap.rank === RANKS.leftOut) return gapText(gap);
+  return gap.flag ? gapText({ ...gap, fix: gap.flag }) : NEEDS_FILE;
+}

@@ -1,0 +1,30 @@
+/** The table of what the keyed routes do. */
+import type { VNode } from "preact";
+import type { Report } from "../../report.ts";
+import { sentence } from "../failures/told-causes.ts";
+import { KEY_HEADINGS, keyRows } from "../key-table.ts";
+
+export function Keys({ report }: { report: Report }): VNode | null {
+  const rows = keyRows(report);
+  if (rows.length === 0) return null;
+  return (
+    <table id="keys">
+      <thead>
+        <tr>
+          {KEY_HEADINGS.map((one) => (
+            <th key={one}>{sentence(one)}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(([situation, result, routes]) => (
+          <tr key={`${situation} ${result}`}>
+            <th scope="row">{situation}</th>
+            <td>{result}</td>
+            <td class="soft">{routes}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

@@ -1,0 +1,62 @@
+/** What the keyed routes of a journey do in the situations of a contract. Routes that do the same share a row. */
+import { grouped } from "../../core/grouped.ts";
+import type { Report } from "../report.ts";
+import { fewNames } from "./few-names.ts";
+
+export const KEY_HEADINGS: KeyRow = ["keys", "result", "routes"];
+
+/** The situations of the brief table, in its order. */
+const MAIN = [
+  "retry-after-answer",
+  "duplicates-against-slow-handler",
+  "other-payload-after-completion",
+  "equal-spellings",
+  "missing-key",
+  "same-key-other-caller",
+  "failure-before-effect",
+  "expired-lease",
+  "expired-retention",
+];
+
+export type KeyRow = readonly [situation: string, result: string, routes: string];
+
+/** `isBrief`: only what was seen in the main situations. The scorecard shows what was not tested. */
+export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false): readonly KeyRow[] {
+  const keyed = routes.filter(({ key }) => key?.checks.length);
+  const checks = keyed
+    .flatMap(({ route, key }) => (key?.checks ?? []).map((one) => ({ ...one, route })))
+    .filter(({ scenario, got }) => !isBrief || (MAIN.includes(scenario) && got !== undefined))
+    .sort((one, other) => rankOf(one.scenario) - rankOf(other.scenario));
+  const rows = [...grouped(checks, ({ situation }) => situation)].flatMap(([situation, all]) =>
+    [...grouped(all, ({ got, notChecked }) => got ?? `not checked: ${notChecked}`)]
+      .sort(([, one], [, other]) => one.length - other.length)
+      .map(([result, same], index, results): KeyRow => {
+        const isRest = same.length > 1 && index === results.length - 1 && all.length === keyed.length;
+        const rest = index === 0 ? `all ${same.length} with a key` : `the other ${same.length}`;
+        return [
+          situation,
+          result,
+          isRest
+            ? rest
+            : fewNames(
+                same.map(({ route }) => route),
+                isBrief ? 2 : Infinity,
+              ),
+        ];
+      }),
+  );
+  const unchecked = grouped(
+    routes.filter(({ key }) => key?.notChecked),
+    ({ key }) => key?.notChecked,
+  );
+  return [
+    ...rows,
+    ...[...unchecked].map(
+      ([why, same]): KeyRow => ["any use", `not checked: ${why}`, same.map(({ route }) => route).join(", ")],
+    ),
+  ];
+}
+
+function rankOf(scenario: string): number {
+  return MAIN.includes(scenario) ? MAIN.indexOf(scenario) : MAIN.length;
+}

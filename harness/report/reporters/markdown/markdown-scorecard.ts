@@ -1,0 +1,45 @@
+/** The scorecard and the table of keys in Markdown. */
+
+import type { Report } from "../../report.ts";
+import { sentence } from "../failures/told-causes.ts";
+import { KEY_HEADINGS, keyRows } from "../key-table.ts";
+import { testedLines } from "../route-rows.ts";
+import { MEANINGS, scorecardOf, withoutScorecard } from "../scorecard.ts";
+import { cell } from "./markdown-cell.ts";
+
+export const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖", impossible: "·" };
+
+export function scorecardMarkdown(report: Report): readonly string[] {
+  const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
+  const blank = columns.map(() => "");
+  const grid = [
+    ["Route", ...columns.map(({ title }) => title), "A repeat"],
+    ["---", ...columns.map(() => ":-:"), "---"],
+    ...rows.map(({ mark, route, footnote, cells, repeat, text }) => [
+      `${MARKS[mark]} ${cell(route)}${raised(footnote)}`,
+      ...(cells.length === 0
+        ? [...blank, cell(text)]
+        : [...cells.map((one) => MARKS[one.mark] + raised(one.footnote)), repeat?.words ?? ""]),
+    ]),
+    ...(folded === undefined
+      ? []
+      : [[`${MARKS.skip} ${cell(folded)}`, ...blank, "not tested. The HTML and JSON reports list all"]]),
+  ];
+  const keys = keyRows(report).map((row) => row.map(cell));
+  return [
+    withoutScorecard(report).map((line) => `${sentence(line)}.`),
+    testedLines(report),
+    rows.length === 0 ? [] : grid.map(tableRow),
+    legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${MEANINGS[one]}`).join(", ")],
+    footnotes.map((text, index) => `${index + 1}. ${cell(text)}`),
+    keys.length === 0 ? [] : [KEY_HEADINGS.map(sentence), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow),
+  ].flatMap((block) => (block.length === 0 ? [] : [...block, ""]));
+}
+
+function raised(footnote: number | undefined): string {
+  return footnote === undefined ? "" : `<sup>${footnote}</sup>`;
+}
+
+function tableRow(cells: readonly string[]): string {
+  return `| ${cells.join(" | ")} |`;
+}

@@ -1,0 +1,122 @@
+import { expect, test } from "vitest";
+import { reportOfRoutes } from "../../dev/testing/route-sketch.ts";
+import { FAULT } from "../../dev/testing/trial-sketch.ts";
+import { type ScoreCell, SITUATION_IDS } from "../../model/run/scorecard.ts";
+import { comparedWith, knownFileOf } from "../known.ts";
+import type { Report } from "../report.ts";
+import type { ReportedRoute } from "../reported-route.ts";
+import { withoutPass } from "../without-pass.ts";
+import { htmlReport } from "./html/report-page.tsx";
+import { keyRows } from "./key-table.ts";
+import { markdownReport } from "./markdown/markdown.ts";
+import { scorecardOf } from "./scorecard.ts";
+import { terminalReport } from "./terminal/terminal.ts";
+import { briefReport } from "./terminal/terminal-brief.ts";
+
+const PLAIN = { color: false, callerHeaders: {}, page: "report.html" };
+const PAY = { route: "POST /pay" };
+const passed = reportOfRoutes([PAY]);
+const ONE_USER = { state: "limit", reason: "the test has one user" } as const;
+
+/** It has a tick in each column but `user`. */
+function routeWith(route: string, user: Partial<ScoreCell> = ONE_USER): ReportedRoute {
+  const cells = SITUATION_IDS.map(
+    (situation): ScoreCell => ({ situation, state: "pass", trials: [], ...(situation === "user" && user) }),
+  );
+  return { route, result: "pass", repeat: "changes-nothing", operations: [route], cells };
+}
+
+const textsOf = (report: Report) => [briefReport(report, PLAIN), terminalReport(report, PLAIN), markdownReport(report)];
+const marksOf = (report: Report) => scorecardOf(report).rows.flatMap(({ cells }) => cells.map(({ mark }) => mark));
+
+test("equal reasons share a footnote, and a tick may have one", () => {
+  const routes = [routeWith("POST /a"), routeWith("POST /b"), routeWith("POST /c", { reason: "only in part" })];
+  for (const text of textsOf({ ...passed, routes })) expect(text.match(/the test has one user/g)).toHaveLength(1);
+  expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
+    /–1 .*\n.*–1 .*\n.*✓2 .*\n {2}1 the test.*\n {2}2 only in part/,
+  );
+});
+
+test("a pass has six lines beside its grid in 100 columns, and its marks stand below their heading", () => {
+  const notes = Array.from({ length: 20 }, (_, index) => `difference ${index}`);
+  const routes = ["PUT /a", "POST /orders/:id/pay-from-wallet", `POST ${"/long".repeat(15)}`].map((one) => ({
+    ...routeWith(one),
+    notes,
+  }));
+  const lines = briefReport({ ...passed, routes }, PLAIN)
+    .trimEnd()
+    .split("\n");
+  // The grid has a heading, and the longest name takes two lines.
+  expect(lines).toHaveLength(6 + 5);
+  expect(lines.filter(({ length }) => length > 100)).toEqual([]);
+  const columns = lines.filter((line) => line.includes("–1")).map((line) => line.indexOf("–1") - 1);
+  expect(columns).toEqual(routes.map(() => lines[1]?.indexOf("user")));
+  expect(lines.join()).toContain("--verbose has 19 more notes");
+});
+
+test("no number of footnotes and notes hides an unwatched store", () => {
+  const notes = Array.from({ length: 20 }, (_, index) => `reason ${index}`);
+  const routes = notes.map((reason, index) => routeWith(`POST /r${index}`, { reason }));
+  const watched = passed.watched && { ...passed.watched, omitted: ["MongoDB is not watched"] };
+  expect(briefReport({ ...passed, routes, notes, watched }, PLAIN)).toContain("MongoDB is not watched");
+});
+
+test("the reason of an undecided route is printed once, and its fix is kept", () => {
+  const text = briefReport(reportOfRoutes([PAY, { route: "PUT /cart", notTested: "a clean play got 401" }]), PLAIN);
+  expect(text.match(/a clean play got 401|To accept that/g)).toEqual(["a clean play got 401", "To accept that"]);
+});
+
+test("a known failure has its own mark, also beside a new failure of its route", () => {
+  const old = { ...PAY, rows: 2 };
+  const report = reportOfRoutes([
+    old,
+    { ...old, statuses: [500, 201], trial: { ...FAULT, words: "POST /pay with an error" } },
+  ]);
+  const marksBeside = (earlier: Report) =>
+    marksOf({ ...report, known: comparedWith(report, [knownFileOf([earlier])]) }).filter(
+      (one) => one === "known" || one === "fail",
+    );
+  expect(marksBeside(reportOfRoutes([old]))).toEqual(["known", "fail"]);
+  expect(marksBeside(report)).toEqual(["known", "known"]);
+});
+
+test("a documented limit gets a cross only with --fail-on-limits", () => {
+  const routes = [routeWith("POST /a", { state: "limit", trials: [{ name: "a", result: "failed" }] })];
+  expect(marksOf({ ...passed, routes })).not.toContain("fail");
+  expect(marksOf({ ...passed, routes, failsOnLimits: true })).toContain("fail");
+});
+
+test("a grid of ticks says if the run does not pass", () => {
+  for (const text of textsOf(withoutPass(passed))) expect(text).toMatch(/[?❔] the whole run/);
+  expect(briefReport(passed, PLAIN)).not.toContain("the whole run");
+});
+
+test("an older report shows its routes without cells, or says that it has none", () => {
+  const routes = [{ ...routeWith("POST /a"), cells: undefined }];
+  for (const text of textsOf({ ...passed, routes })) expect(text).toMatch(/POST \/a[ |]+changes nothing/);
+  for (const text of textsOf({ ...passed, routes: undefined })) expect(text).toMatch(/no scorecard/i);
+});
+
+test("a reason cannot add markup, or start a line with a command of CI", () => {
+  const reason = `<img>\n${" ::error::a".repeat(30)}`;
+  const report = { ...passed, routes: [routeWith("POST /a", { reason, trials: [{ name: reason, result: "right" }] })] };
+  expect(htmlReport(report, []) + markdownReport(report)).not.toContain("<img>");
+  expect(briefReport(report, PLAIN)).not.toMatch(/^\s*::/m);
+});
+
+test("routes whose keys do the same share a row, and the brief table has the measured times", () => {
+  const routes = ["409", "409", "waits"].map((got, index) => {
+    const checks = [
+      { scenario: "expired-lease", situation: "the lease", got: "30 s" },
+      { scenario: "duplicates-against-slow-handler", situation: "in flight", got },
+      { scenario: "malformed-keys", situation: "malformed", got: "400" },
+    ];
+    return { ...routeWith(`POST /r${index}`), key: { checks } };
+  });
+  expect(keyRows({ routes }, true)).toEqual([
+    ["in flight", "waits", "POST /r2"],
+    ["in flight", "409", "the other 2"],
+    ["the lease", "30 s", "all 3 with a key"],
+  ]);
+  expect(keyRows({ routes })).toHaveLength(4);
+});

@@ -1,0 +1,191 @@
+/** The scorecard as every format shows it: a mark in each cell, and one numbered footnote for each reason. */
+
+import {
+  type CellState,
+  type CellTrial,
+  type ScoreCell,
+  SITUATION_IDS,
+  SITUATIONS,
+  type SituationId,
+} from "../../model/run/scorecard.ts";
+import { isJourneyRun, isKeylessRun, splitId } from "../parts/report-parts.ts";
+import type { Report } from "../report.ts";
+import { resultOf } from "./failures/known-text.ts";
+import { isKnown, toldCauses } from "./failures/told-causes.ts";
+import { foldedRoutes, type RouteRow, routeRows, type ShownRoutes } from "./route-rows.ts";
+import { isResponsesOnly } from "./watched-text.ts";
+
+export type Mark = RouteRow["mark"] | "impossible";
+
+export const MEANINGS: Readonly<Record<Mark, string>> = {
+  pass: "passed",
+  fail: "failed",
+  known: "known to fail",
+  inconclusive: "undecided",
+  skip: "not covered",
+  impossible: "cannot occur",
+};
+
+const CELL_MARKS: Readonly<Record<CellState, Mark>> = {
+  pass: "pass",
+  fail: "fail",
+  undecided: "inconclusive",
+  limit: "skip",
+  impossible: "impossible",
+};
+
+interface Column {
+  readonly title: string;
+  readonly meaning: string;
+}
+
+export interface ShownCell extends Column {
+  readonly mark: Mark;
+  readonly reason: string | undefined;
+  /** From 1. */
+  readonly footnote: number | undefined;
+  readonly trials: readonly CellTrial[];
+}
+
+export interface ScoreRow extends Pick<RouteRow, "route" | "mark" | "text" | "repeat"> {
+  /** Empty for a route to which nothing was sent, and in older reports. `text` then stands in their place. */
+  readonly cells: readonly ShownCell[];
+  /** What neither its cells nor a headline say about the route. */
+  readonly footnote?: number | undefined;
+}
+
+export interface Scorecard {
+  readonly columns: readonly Column[];
+  readonly rows: readonly ScoreRow[];
+  readonly folded: string | undefined;
+  readonly footnotes: readonly string[];
+  /** The marks that it uses. */
+  readonly legend: readonly Mark[];
+}
+
+/** `isWhole`: each route that no journey reaches has its own row. */
+export function scorecardOf(report: Report, isWhole = false): Scorecard {
+  const { rows: routes, folded }: ShownRoutes = isWhole ? { rows: routeRows(report) } : foldedRoutes(report);
+  const ids = situationsIn(routes, report);
+  const footnotes: string[] = [];
+  const numberOf = (text: string | undefined) =>
+    text ? footnotes.indexOf(text) + 1 || footnotes.push(text) : undefined;
+  const headlines = toldCauses(report).flatMap((cause) =>
+    cause.isKnown ? [] : (cause.lead.route?.problem ?? cause.title),
+  );
+  const rows = routes.map((row): ScoreRow => {
+    const mark = inRun(row.mark, report);
+    if (row.cells.length === 0) return { ...row, mark, cells: [] };
+    const footnote = numberOf(reasonOfRow(row, headlines, report));
+    const cells = ids.map((situation): ShownCell => {
+      const cell = row.cells.find((one) => one.situation === situation) ?? { situation, state: "limit", trials: [] };
+      const { reason, trials } = cell;
+      return {
+        ...SITUATIONS[situation],
+        mark: markOf(cell, row, report),
+        reason,
+        footnote: isSaidByRepeat(cell, row) ? undefined : numberOf(footnoteOf(cell)),
+        trials,
+      };
+    });
+    return { ...row, mark: cells.some((one) => one.mark === "fail") ? "fail" : mark, cells, footnote };
+  });
+  const all = [...rows, ...rowOfRun(rows, report)];
+  const legend = ids.length === 0 ? [] : (Object.keys(MEANINGS) as Mark[]).filter((one) => marksIn(all).includes(one));
+  return { columns: ids.map((id) => SITUATIONS[id]), rows: all, folded, footnotes, legend };
+}
+
+/** Other lines need not repeat what a footnote, or the text of a row, has in full. */
+export function isSaidIn({ footnotes, rows }: Scorecard, text: string): boolean {
+  return [...footnotes, ...rows.flatMap((row) => (row.cells.length === 0 ? row.text : []))].some((one) =>
+    one.includes(text),
+  );
+}
+
+/** At most one line: for a load, an older report, or a run that ended early. A client has no routes. */
+export function withoutScorecard({ routes, starts, attempts }: Report): readonly string[] {
+  const isLacking = routes === undefined && starts === undefined && attempts > 0;
+  return isLacking ? ["no scorecard: this report has no results by route"] : [];
+}
+
+/** An older report has fewer columns. Actions without a key leave out those about keys. */
+function situationsIn(routes: readonly RouteRow[], report: Report): readonly SituationId[] {
+  const hasKeys = !isKeylessRun(report) || isJourneyRun(report);
+  const cells = routes.flatMap((one) => one.cells).filter(({ state }) => hasKeys || state !== "impossible");
+  return SITUATION_IDS.filter((id) => cells.some(({ situation }) => situation === id));
+}
+
+/** The last column says why a repeat that is not safe gets no tick. */
+function isSaidByRepeat({ situation, state, trials }: ScoreCell, { count }: RouteRow): boolean {
+  const isUnsafe = count === "runs-again" || count === "server-error";
+  return isUnsafe && situation === "retry" && state === "limit" && trials.length > 0;
+}
+
+function marksIn(rows: readonly ScoreRow[]): readonly Mark[] {
+  return rows.flatMap((row) => [row, ...row.cells]).map(({ mark }) => mark);
+}
+
+/** A run passes beside an open result only if the user has accepted that, as in a file of known failures. */
+function inRun<Given extends Mark>(mark: Given, report: Report): Given | "skip" | "inconclusive" {
+  const result = resultOf(report);
+  if (mark === "fail" && result === "inconclusive") return "inconclusive";
+  return (mark === "inconclusive" || mark === "fail") && result === "pass" ? "skip" : mark;
+}
+
+function markOf({ state, trials }: ScoreCell, row: RouteRow, report: Report): Mark {
+  const failed = trials.filter(({ result }) => result === "failed");
+  if (state === "limit" && failed.length > 0 && report.failsOnLimits) return "fail";
+  if (state !== "fail" || report.known === undefined) return inRun(CELL_MARKS[state], report);
+  const isAllKnown =
+    report.known.new.length === 0 ||
+    row.state === "known" ||
+    (failed.length > 0 && failed.every((one) => isKnownTrial(one, row, report)));
+  return isAllKnown ? "known" : inRun("fail", report);
+}
+
+/** A trial of an operation has the name of its scenario. */
+function isKnownTrial({ name }: CellTrial, row: RouteRow, report: Report): boolean {
+  const isNamed = (id: string): boolean => splitId(id)[1] === name;
+  if (report.scenarios.some(({ id }) => isNamed(id)))
+    return !report.known?.new.some(({ scenario }) => isNamed(scenario));
+  const own = report.invariants
+    .flatMap(({ violations }) => violations)
+    .filter(({ route }) => route?.name === row.route && [route.trial, route.identity?.name].includes(name));
+  return own.length > 0 && own.every((one) => isKnown(report, one));
+}
+
+/** A failure has its headline, and what cannot occur needs no excuse. */
+function footnoteOf({ state, reason }: ScoreCell): string | undefined {
+  return state === "fail" || state === "impossible" ? undefined : reason;
+}
+
+function reasonOfRow(
+  { reason, state, cells, text, count }: RouteRow,
+  headlines: readonly string[],
+  report: Report,
+): string | undefined {
+  if (reason === undefined) return undefined;
+  if (state === "fail") return headlines.some((one) => one.toLowerCase() === reason.toLowerCase()) ? undefined : reason;
+  // The line below the scorecard says that no effect was checked.
+  if (state === "pass" && isResponsesOnly(report)) return undefined;
+  if (state === "inconclusive" && cells.some((one) => one.state === "undecided" && one.reason)) return undefined;
+  if (cells.flatMap((one) => footnoteOf(one) ?? []).some((one) => reason.endsWith(one))) return undefined;
+  if (count === "unproved" && cells.every((one) => one.state !== "pass")) return undefined;
+  // A reason such as `allowed` makes sense only after what the repeat does.
+  return state === "pass" || state === "skip" ? text : reason;
+}
+
+/** A broken rule, a missing part, or Ctrl-C can decide a run without a route to blame. */
+function rowOfRun(rows: readonly ScoreRow[], report: Report): readonly ScoreRow[] {
+  const mark = resultOf(report);
+  if (rows.length === 0 || mark === "pass" || mark === "skip" || marksIn(rows).includes(mark)) return [];
+  return [
+    {
+      route: "the whole run",
+      mark,
+      text: `${MEANINGS[mark]}, and no single route is the cause`,
+      repeat: undefined,
+      cells: [],
+    },
+  ];
+}

@@ -1,0 +1,101 @@
+/** The scorecard and the table of keys for the terminal. */
+
+import { KEY_HEADINGS, type KeyRow } from "../key-table.ts";
+import { MEANINGS, type Scorecard, type ScoreRow } from "../scorecard.ts";
+import { type Colors, mark } from "./terminal-style.ts";
+import { hanging, LINE_CHARACTERS_MAX, wrapped } from "./wrapped.ts";
+
+/** The indent, the mark of the route, and a space. */
+const MARGIN = 4;
+/** A name may reach below the first heading, whose marks stand in its middle. */
+const OVERLAP = 2;
+/** A longer result of a key must not push its routes off the screen. */
+const RESULT_CHARACTERS_MAX = 36;
+
+interface Layout {
+  /** Between two headings. */
+  readonly gap: number;
+  readonly repeat: "words" | "short";
+}
+
+const TIGHTEST: Layout = { gap: 1, repeat: "short" };
+/** The first that fits is used. */
+const LAYOUTS: readonly Layout[] = [{ gap: 2, repeat: "words" }, { gap: 1, repeat: "words" }, TIGHTEST];
+
+/** A name that is too long for any layout gets a line of its own, above its marks. */
+export function gridLines(card: Scorecard, colors: Colors): readonly string[] {
+  const { rows, columns, folded } = card;
+  if (rows.length === 0) return [];
+  const lengths = rows.filter(({ cells }) => cells.length === columns.length).map((row) => nameOf(row).length);
+  const layout = LAYOUTS.find((one) => Math.max(...lengths) <= roomForNames(card, one)) ?? TIGHTEST;
+  const width = Math.max("route".length + 2 * OVERLAP, ...lengths.filter((one) => one <= roomForNames(card, layout)));
+  const headings = `${"route".padEnd(columns.length > 0 ? width - OVERLAP : width)}${titlesOf(card, layout)}${repeatTitle(layout)}`;
+  return [
+    colors.dim(" ".repeat(MARGIN) + headings),
+    ...rows.flatMap((row) => {
+      const start = `  ${mark(row.mark, colors)} ${nameOf(row).padEnd(width)}`;
+      if (row.cells.length === 0) return `${start}${" ".repeat(layout.gap)}${row.text}`;
+      const marks = marksOf(row, layout, colors);
+      return nameOf(row).length > width ? [start, " ".repeat(MARGIN + width) + marks] : start + marks;
+    }),
+    ...(folded === undefined ? [] : [`  ${mark("skip", colors)} ${folded}  ${colors.dim("(--verbose lists all)")}`]),
+  ];
+}
+
+function nameOf({ route, footnote }: ScoreRow): string {
+  return footnote === undefined ? route : `${route} (${footnote})`;
+}
+
+function roomForNames(card: Scorecard, layout: Layout): number {
+  const repeats = [repeatTitle(layout), ...card.rows.map(({ repeat }) => repeat?.[layout.repeat] ?? "")];
+  return (
+    LINE_CHARACTERS_MAX -
+    MARGIN +
+    OVERLAP -
+    titlesOf(card, layout).length -
+    Math.max(...repeats.map(({ length }) => length))
+  );
+}
+
+/** With a gap on each side. A narrow gap would make two headings of `at once`. */
+function titlesOf({ columns }: Scorecard, { gap }: Layout): string {
+  return ["", ...columns.map(({ title }) => (gap === 1 ? title.replaceAll(" ", "-") : title)), ""].join(
+    " ".repeat(gap),
+  );
+}
+
+function repeatTitle({ gap }: Layout): string {
+  return gap === 1 ? "repeat" : "a repeat";
+}
+
+function marksOf({ cells, repeat }: ScoreRow, layout: Layout, colors: Colors): string {
+  const gap = " ".repeat(layout.gap);
+  const texts = cells.map(({ title: { length }, mark: state, footnote = "" }) => {
+    const before = Math.floor((length - 1) / 2);
+    return `${gap}${" ".repeat(before)}${mark(state, colors)}${String(footnote).padEnd(length - before - 1)}`;
+  });
+  return `${texts.join("").slice(OVERLAP)}${gap}${repeat?.[layout.repeat] ?? ""}`.trimEnd();
+}
+
+export function legendText({ legend }: Scorecard, colors: Colors): string {
+  return legend.map((one) => `${mark(one, colors)} ${colors.dim(MEANINGS[one])}`).join("  ");
+}
+
+export function footnoteLines({ footnotes }: Scorecard, width = Infinity): readonly string[] {
+  return footnotes.flatMap((text, index) => hanging(`${String(index + 1).padStart(MARGIN - 1)} `, text, width));
+}
+
+export function keyTableLines(rows: readonly KeyRow[], colors: Colors, width = Infinity): readonly string[] {
+  if (rows.length === 0) return [];
+  const all = [KEY_HEADINGS, ...rows];
+  const situations = Math.max(...all.map(([{ length }]) => length));
+  const results = Math.min(RESULT_CHARACTERS_MAX, Math.max(...all.map(([, { length }]) => length)));
+  const [headings = "", ...lines] = all.flatMap(([situation, result, routes]) => {
+    const middle = wrapped(result, width === Infinity ? width : results);
+    const right = wrapped(routes, width - MARGIN - situations - results - 4);
+    return Array.from({ length: Math.max(middle.length, right.length) }, (_, index) =>
+      `${" ".repeat(MARGIN)}${(index === 0 ? situation : "").padEnd(situations)}  ${(middle[index] ?? "").padEnd(results)}  ${right[index] ?? ""}`.trimEnd(),
+    );
+  });
+  return [colors.dim(headings), ...lines];
+}
