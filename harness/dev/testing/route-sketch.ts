@@ -106,6 +106,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
       steps: statements.map(statementOf).map((step) => (isOneReplica ? { ...step, replica: 0 } : step)),
       isCut: false,
       hasStatements: true,
+      ...(trial?.hasOneDatabase === false && { hasSeveralDatabases: true }),
       logs: [],
     },
     ...trial,

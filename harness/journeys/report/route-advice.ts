@@ -1,11 +1,15 @@
 /** The repair for a failed trial of a journey. Each rule needs its precondition in the recorded statements. */
+
+import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
 import { racingProviderKeys, unstableProviderKey } from "./repairs/calls.ts";
+import { storedError, sweptClaim } from "./repairs/claims.ts";
 import { earlyEvent, lateEvent } from "./repairs/events.ts";
 import {
   earlyAcknowledgement,
   jobEndedFirst,
   repeatedByErrorPath,
+  secondDatabase,
   severalTransactions,
   swallowedError,
 } from "./repairs/faults.ts";
@@ -26,6 +30,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     unstableProviderKey,
     deletedKey,
     repeatedByErrorPath,
+    storedError,
     endlessLock,
     earlyAcknowledgement,
     jobEndedFirst,
@@ -34,6 +39,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     keyAfterWork,
     swallowedError,
     severalTransactions,
+    secondDatabase,
   ],
   "other-request": [usedKey, deletedKey],
 };
@@ -46,5 +52,9 @@ export function repairOf(seen: Seen): Repair | undefined {
   if (history.trace === undefined || history.trace.isCut) return undefined;
   const isOfRepeat = route.trial !== trial.words;
   const rules = isOfRepeat ? OF_FINAL_REPEAT.slice(0, trial.fault ? undefined : 1) : RULES[route.disturbance];
-  return rules.reduce<Repair | undefined>((found, rule) => found ?? rule(seen), undefined);
+  const repair = [sweptClaim, ...rules].reduce<Repair | undefined>((found, rule) => found ?? rule(seen), undefined);
+  const statements = seen.statements.map(({ step }) => step.text);
+  return repair && history.trace.unseen === undefined
+    ? { ...repair, ...fittedToStatements(repair, statements) }
+    : repair;
 }

@@ -17,6 +17,7 @@ import { allRepairs, repairsFor } from "./repairs/list.ts";
 import { keyMoveOf } from "./repairs/stores.ts";
 import { statementFacts, statementsOf } from "./statements.ts";
 import { talliesOf } from "./tallies.ts";
+import { fittedToStatements } from "./without-sql.ts";
 
 export interface Diagnosis extends Evidence {
   readonly repair: Repair | null;
@@ -113,7 +114,10 @@ function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "rep
       text: `${evidence.text ?? repair.text} ${move.text}`,
       ...(move.first && { title: `${move.first}, then ${repair.title}` }),
     };
-    return { ...evidence, ...text, facts, repair, hasStatements: statementsOf(incident).length > 0 };
+    const statements = statementsOf(incident);
+    const isHeard = statements.length > 0 && incident.history.trace?.unseen === undefined;
+    const fitted = isHeard && fittedToStatements({ ...repair, ...evidence, ...text }, statements);
+    return { ...evidence, ...text, ...fitted, facts, repair, hasStatements: statements.length > 0 };
   }
   return null;
 }

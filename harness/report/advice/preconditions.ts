@@ -11,7 +11,11 @@ import { statementsOf, tableOf, writesOf } from "./statements.ts";
 /** The key, the effect, and the wrong writes do not lie in two SQL databases. */
 export function staysInOneDatabase(incident: Incident): boolean {
   const writes = writesOf(incident);
-  if (writes.length === 0) return !incident.history.trace?.hasSeveralDatabases;
+  const tables = writes.map((one) => tableOf(one)?.split(".").at(-1));
+  const isSeen = (site: string): boolean => site.split(/[./]/).some((name) => tables.includes(name));
+  // A write that no fault-free request was seen to make may lie in any of the databases.
+  const hasUnseenWrite = writes.length === 0 || !wrongSitesOf(incident).every(isSeen);
+  if (hasUnseenWrite && incident.history.trace?.hasSeveralDatabases) return false;
   const wrong = wrongSitesOf(incident).flatMap((site) => site.split(/[./]/));
   const databases = writes
     .filter((one) => one.hasKey || one.isEffect || wrong.includes(tableOf(one)?.split(".").at(-1) ?? ""))

@@ -39,7 +39,7 @@ import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 import { untilLateCommit } from "./late-commit.ts";
 import { firstCallerOf } from "./plain-request.ts";
-import { leavesEffectOpen, plainWritesOf } from "./plain-writes.ts";
+import { leavesEffectOpen, ownAndElsewhere, plainWritesOf } from "./plain-writes.ts";
 import { stillProcessingIn } from "./still-processing.ts";
 
 const SCENARIO = "statements";
@@ -200,7 +200,7 @@ class Lesson {
     this.#firstUse = recurringOf(isCommitLate ? { ...sightings, ...sightings.untilCommit } : sightings);
     this.#uses = {
       habits: { ...habitsOf(sightings, ofTimers), places: placesOf(sightings) },
-      writes: plainWritesOf(sightings.second.filter(isOwn), tables),
+      writes: plainWritesOf(ownAndElsewhere(sightings), tables),
       effectTables: tables,
       isCommitLate,
     };

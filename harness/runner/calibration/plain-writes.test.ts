@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import type { Sighting } from "../../environment/statements/own-statements.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
-import { leavesEffectOpen, plainWritesOf } from "./plain-writes.ts";
+import { leavesEffectOpen, ownAndElsewhere, plainWritesOf } from "./plain-writes.ts";
 
 function seen(name: string, isSplitCommit = false): SeenStatement {
   return { name, statement: readStatement(name), hasKey: false, isPublished: name === "commit", isSplitCommit };
@@ -30,6 +31,15 @@ test("two databases on one server are told apart", () => {
     );
   expect(databases("keys")).toEqual(["postgres (shop)", "postgres (keys)"]);
   expect(databases("shop")).toEqual([undefined, undefined]);
+});
+
+test("an unnamed write to another database belongs to the request, unless a timer sends it too", () => {
+  const at = (database: string, whose: string, write: SeenStatement) =>
+    [write, commit].map((one) => ({ ...one, whose, facts: { database } }) as Sighting);
+  const [own, other] = [at("postgres.shop", "named", order), at("postgres.keys", "anonymous", key)];
+  const both = [...own, ...other];
+  expect(ownAndElsewhere({ first: both, second: both, idle: [] })).toEqual(both);
+  expect(ownAndElsewhere({ first: both, second: both, idle: other })).toEqual(own);
 });
 
 test("nothing is recorded if two transactions were open at once, or a commit was not seen", () => {

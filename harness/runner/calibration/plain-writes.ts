@@ -1,6 +1,6 @@
 /** Reads from the statements of one fault-free request which of its writes commit together. */
 
-import type { Sighting } from "../../environment/statements/own-statements.ts";
+import { isOwn, type Sighting, type Sightings } from "../../environment/statements/own-statements.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 
@@ -8,6 +8,16 @@ type Seen = SeenStatement & Pick<Sighting, "facts">;
 
 /** Enough to recognise a statement. */
 const TEXT_CHARACTERS = 120;
+
+/** A write to a second SQL database often has neither the key nor the marker. It counts if both requests have sent it. */
+export function ownAndElsewhere({ first, second, idle }: Sightings): readonly Sighting[] {
+  const own = new Set(second.filter(isOwn).map((one) => databaseOf(one, second)));
+  const has = (all: readonly Sighting[], { name }: Sighting): boolean => all.some((other) => other.name === name);
+  const isElsewhere = (one: Sighting): boolean =>
+    own.size > 0 && !own.has(databaseOf(one, second)) && !one.statement.namesKeys;
+  const all = second.filter((one) => isOwn(one) || (isElsewhere(one) && has(first, one) && !has(idle, one)));
+  return plainWritesOf(all, []).length > 0 ? all : second.filter(isOwn);
+}
 
 /** In the order of their commits. Empty if the statements do not show which commit belongs to which write. */
 export function plainWritesOf(seen: readonly Seen[], effectTables: readonly string[]): readonly PlainWrite[] {

@@ -113,3 +113,20 @@ export function severalTransactions({ first, last, fitsTransaction, trial: { pla
     facts: [`${quoted(kept)} is committed, and the later write to ${place} is not.`],
   };
 }
+
+/** The service has several databases. One has its write, and the retry skips the write that has failed. */
+export function secondDatabase({ first, last, history, violation, trial }: Seen): Repair | undefined {
+  const refused = first.find(({ step }) => step.hasFailed);
+  const lost = first.find((one) => one.step.transaction === refused?.step.transaction && isWrite(one) && isSql(one));
+  const kept = first.find((one) => isLasting(one) && one.step.connection !== lost?.step.connection);
+  const isSkipped = violation.harm === "lost" && last.every(({ step }) => step.text !== lost?.step.text);
+  if (!history.trace?.hasSeveralDatabases || !isSkipped || trial.end.isInJob) return undefined;
+  if (lost === undefined || kept === undefined) return undefined;
+  return {
+    id: "guard-in-own-store",
+    about: lost.step,
+    title: "make this write safe to repeat, and repeat it with every retry",
+    text: "No transaction spans two databases. Give the write a unique id that is derived from the request, and let a replay make it too. Or commit an outbox row with the first write.",
+    facts: [`${quoted(kept)} is committed. ${quoted(lost)} is not, and the retry skips it.`],
+  };
+}

@@ -1,7 +1,7 @@
 /** Repairs for two requests or jobs that overlap. */
 import { isChange, isLasting, isLock, isSameActor, isSql, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement } from "./seen.ts";
-import { type StaleCheck, staleCheckIn } from "./stale-check.ts";
+import { AGGREGATE, type StaleCheck, staleCheckIn } from "./stale-check.ts";
 
 const GUARD = "guard-the-write";
 
@@ -156,7 +156,9 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
       : `${how}, in the transaction that writes.`;
   const column = worst?.column ?? "";
   const isNumber = route.damage === "wrong-amount" && !column.includes("/");
-  const isLostUpdate = kind === "overwrite" && violation.kind !== "extra-effect";
+  // `for update` locks only the rows that it finds, and no aggregate can have it.
+  const hasNoRow = rowsOf(read.step) === 0 || AGGREGATE.test(read.step.text);
+  const isLostUpdate = !hasNoRow && kind === "overwrite" && violation.kind !== "extra-effect";
   if (isLostUpdate && (isNumber || route.partners.length > 0)) {
     const other = isNumber
       ? `If the request only adds to the value, \`set ${column} = ${column} + …\` works too.`
@@ -173,7 +175,7 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
       title: "let a unique constraint refuse the second row",
       text: `Put a unique index on the columns of this check, and handle its conflict. A null conflicts with nothing. If no index fits: ${parent}`,
     };
-  if (missed.step.text.startsWith("insert") && kind !== "state" && kind !== "overwrite")
+  if (hasNoRow || (missed.step.text.startsWith("insert") && kind !== "state" && kind !== "overwrite"))
     return {
       title: "lock before you check or count",
       text: `A row that does not exist yet cannot be locked. ${parent} If only one row may exist, a unique constraint works too.`,

@@ -103,6 +103,27 @@ describe("a race", () => {
     expect(advised({ ...RACE, changes }, ...steps({ transaction: 90, staysOpen: true }))).toMatch(/^no repair/);
   });
 
+  test.each([
+    [NONE, "lock before you check or count"],
+    [{}, "check and write in one step"],
+  ])("a read with %j before an update gets: %s", (result, title) => {
+    const check = "select id from seats where owner = ?";
+    expect(advised(RACE, ...raced([[check, result]], ["update seats set owner = ?", INSERT]))).toBe(
+      `${title} @ ${check}`,
+    );
+  });
+
+  test("a cleanup is blamed only if the claim is gone after it", () => {
+    const sweep = "delete from keys where state = ?";
+    const steps = (result: string): StatementSketch[] => [
+      [0, "insert into keys values (?)", KEY],
+      [0, sweep, { isBackground: true }],
+      [0, "update keys set state = ?", { ...KEY, result }],
+    ];
+    expect(advised(RACE, ...steps("UPDATE 0"))).toBe(`let the cleanup spare keys that are in progress @ ${sweep}`);
+    expect(advised(RACE, ...steps("UPDATE 1"))).not.toContain("cleanup");
+  });
+
   test("work that outlasts its lease must be fenced", () => {
     expect(advised({ ...RACE, end: { hasExpired: true } }, [1, INSERT], [0, INSERT])).toMatch(/^stop stalled work/);
   });
@@ -243,6 +264,32 @@ describe("a fault", () => {
     ];
     expect(advised(route, ...steps, [1, "update wallets set balance = ?"])).toMatch(/^commit all writes/);
     expect(advised(route, ...steps)).toMatch(/^no repair/);
+  });
+
+  test("a stored 5xx is blamed on the write that stores it, and a lasting 409 is not", () => {
+    const store = "update keys set status = ?";
+    const steps: StatementSketch[] = [
+      [0, "insert into keys values (?)", KEY],
+      [0, INSERT, FAILS],
+      [0, store, KEY],
+      [1, "select * from keys", KEY],
+    ];
+    const after = (status: number) => advised({ rows: 0, trial: FAULT, statuses: [500, status] }, ...steps);
+    expect(after(500)).toBe(`do not store a 5xx as the response of a key @ ${store}`);
+    expect(after(409)).not.toContain("5xx");
+  });
+
+  test("a write that a second database lacks must be repeated", () => {
+    const changes = { once: [row("grants"), row("orders", { amount: "50" })], found: [row("grants")] };
+    const steps: StatementSketch[] = [
+      [0, "insert into grants values (?)"],
+      [0, INSERT, { ...FAILS, connection: 9 }],
+      [1, "select * from grants"],
+    ];
+    const advice = (hasOneDatabase: boolean) =>
+      advised({ trial: { ...FAULT, hasOneDatabase }, changes, statuses: [500, 201] }, ...steps);
+    expect(advice(false)).toBe(`make this write safe to repeat, and repeat it with every retry @ ${INSERT}`);
+    expect(advice(true)).not.toContain("safe to repeat");
   });
 
   test("a swallowed error is named", () => {

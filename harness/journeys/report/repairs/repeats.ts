@@ -91,7 +91,7 @@ export function unrecordedRequest({ group, trial, violation, first, last }: Seen
       id: "recognise-retries",
       about: again.step,
       title: `record ${id}, and skip the work if it is there`,
-      text: `Insert ${id} under a unique index, in the transaction of the first write. Go on only if that added a row. A null conflicts with nothing.`,
+      text: `Insert ${id} under a unique index, in the transaction of the first write. Go on only if it was new. A null conflicts with nothing.`,
       facts: [`No statement of the repeat finds ${id}, and it commits ${quoted(again)} again.`],
     }
   );

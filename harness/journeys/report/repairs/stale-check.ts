@@ -21,7 +21,7 @@ export interface StaleCheck extends StaleRead {
 }
 
 /** A trace leaves out a long list of columns, and then only the subquery shows a count. */
-const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by\b/;
+export const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by\b/;
 
 export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const { plan } = seen.trial;

@@ -41,7 +41,7 @@ export const stripInternalHeaders: Repair = {
 export const scopeByAccount: Repair = {
   id: "scope-by-account",
   title: "tie keys to the account, not to its token",
-  code: "unique (account, endpoint, key)",
+  code: "find the record by (account, endpoint, key)",
   text: "A client may renew its token between two attempts. Look the key up with the account that the token proves.",
   statement: "first-use",
   requires: "a retry with another credential executed again, although retries with the same one are replayed",

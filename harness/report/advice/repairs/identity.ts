@@ -75,7 +75,7 @@ export const compareBeforeTakeover: Repair = {
 export const scopeByCaller: Repair = {
   id: "scope-by-caller",
   title: "make the caller part of the key",
-  code: "unique (caller, endpoint, key)",
+  code: "find the record by (caller, endpoint, key)",
   text: "Two customers may choose the same key. Look it up together with the account that the credentials prove.",
   statement: "first-use",
   requires:
@@ -87,7 +87,7 @@ export const scopeByCaller: Repair = {
 export const scopeByEndpoint: Repair = {
   id: "scope-by-endpoint",
   title: "keep the keys of each endpoint apart",
-  code: "unique (endpoint, key)",
+  code: "find the record by (endpoint, key)",
   text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it.",
   statement: "first-use",
   requires:

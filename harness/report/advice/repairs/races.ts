@@ -164,7 +164,7 @@ function gapOf(incident: Incident): { readonly fact?: string; readonly text?: st
     case "not-unique":
       return {
         fact: `Both requests inserted the key with ${statement}.`,
-        text: "Give the key a unique constraint, and insert it before the effect or in its transaction. The request that violates it must roll back and replay.",
+        text: "Give the key a unique constraint, and insert it before the effect or in its transaction. The request that loses must roll back and replay.",
       };
     default:
       return {};

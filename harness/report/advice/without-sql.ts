@@ -1,0 +1,24 @@
+/** Most repairs are written for SQL. A service that sends none has no unique index and no row lock. */
+
+const OF_SQL = /\bunique (index|constraint)|\bthat constraint|`for update|\bA null (conflicts|matches)/;
+const SQL = /^\(?(select|with|insert|update|delete|merge|replace|call)\b/;
+const INSTEAD =
+  "Let one atomic write to a shared store claim the work: in Redis `SET … NX` or a Lua script, and for a file an exclusive create.";
+
+interface Words {
+  readonly title: string;
+  readonly text: string;
+}
+
+/** `statements`: all that the service has sent. Without SQL, one sentence replaces those that need it. */
+export function fittedToStatements({ title, text }: Words, statements: readonly string[]): Words {
+  if (statements.some((one) => SQL.test(one))) return { title, text };
+  const sentences = text
+    .split(/(?<=\.) (?=[A-Z])/)
+    .filter((one) => !one.startsWith("In SQL"))
+    .map((one) => (OF_SQL.test(one) ? INSTEAD : one));
+  return {
+    title: title.replace("under a unique constraint", "with one atomic write"),
+    text: [...new Set(sentences)].join(" "),
+  };
+}
