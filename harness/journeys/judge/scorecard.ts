@@ -23,7 +23,7 @@ import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
 import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
 
 const NO_TRIAL = "no trial was played";
-const NOT_PROVED = "the route writes nothing in which a duplicate would be a failure";
+const NOT_PROVED = "it writes nothing that counts as an effect";
 /** It has the same words for each route, so a report has it once. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
 

@@ -4,7 +4,7 @@ import type { RunFacts } from "../../model/run/event.ts";
 import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
 import type { Report } from "../report.ts";
-import { RANKS } from "../reporters/gaps/gap-topics.ts";
+import { LEFT_OUT, RANKS } from "../reporters/gaps/gap-topics.ts";
 import { type Gap, gapsOf, gapText } from "../reporters/gaps/gaps.ts";
 import { scenariosThatEarn } from "./scenario-columns.ts";
 
@@ -49,6 +49,8 @@ function whyUntested(column: SituationId, report: Report, run: RunFacts | null):
   if (report.fuzz && report.verdict === "fail") return "the search ended at its failure";
   if (report.fuzz) return "no generated sequence had this situation → idemproof run";
   if (run?.explores) return "`explore` had no such trial → idemproof run";
+  const isCutShort = report.scenarios.some(({ skipKind }) => skipKind && LEFT_OUT.includes(skipKind));
+  if (run?.isRelated && isCutShort) return "the run left out trials → run without --quick, --bail, and --budget";
   if (run?.isRelated) return "its group had no such trial → a journey has more kinds of trials";
   const all = scenariosIn(column, report);
   const skipped = all.filter(provesNothing);

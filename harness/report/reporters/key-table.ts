@@ -18,17 +18,35 @@ const MAIN = [
   "expired-retention",
 ];
 
+/** The trials of these columns look for harm even where the check of the status cannot run. */
+const TRIED_IN: Readonly<Record<string, string>> = {
+  "other-payload-after-completion": "payload",
+  "same-key-other-caller": "user",
+};
+
 export type KeyRow = readonly [situation: string, result: string, routes: string];
 
 /** `isBrief`: only what was seen in the main situations. The scorecard shows what was not tested. */
 export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false): readonly KeyRow[] {
   const keyed = routes.filter(({ key }) => key?.checks.length);
   const checks = keyed
-    .flatMap(({ route, key }) => (key?.checks ?? []).map((one) => ({ ...one, route })))
+    .flatMap(({ route, key, cells = [] }) =>
+      (key?.checks ?? []).map((one) => ({
+        ...one,
+        route,
+        hasTick: cells.some(({ situation, state }) => situation === TRIED_IN[one.scenario] && state === "pass"),
+      })),
+    )
     .filter(({ scenario, got }) => !isBrief || (MAIN.includes(scenario) && got !== undefined))
     .sort((one, other) => rankOf(one.scenario) - rankOf(other.scenario));
   const rows = [...grouped(checks, ({ situation }) => situation)].flatMap(([situation, all]) =>
-    [...grouped(all, ({ got, notChecked }) => got ?? `not checked: ${notChecked}`)]
+    [
+      ...grouped(
+        all,
+        ({ got, notChecked, hasTick }) =>
+          got ?? `${hasTick ? "no harm, but its status was " : ""}not checked: ${notChecked}`,
+      ),
+    ]
       .sort(([, one], [, other]) => one.length - other.length)
       .map(([result, same], index, results): KeyRow => {
         const isRest = same.length > 1 && index === results.length - 1 && all.length === keyed.length;

@@ -120,3 +120,13 @@ test("routes whose keys do the same share a row, and the brief table has the mea
   ]);
   expect(keyRows({ routes })).toHaveLength(4);
 });
+
+test("the brief form joins footnotes of ticks that differ only in their names", () => {
+  const routes = ["to", "order.id, to", "sku"].map((names, index) =>
+    routeWith(`POST /r${index}`, { reason: `no value was found for ${names}. Send one` }),
+  );
+  expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
+    /(✓1 .*\n.*){3}1 no value was found for to, order.id, sku. Send one/,
+  );
+  expect(terminalReport({ ...passed, routes }, PLAIN)).toContain("3 no value was found for sku.");
+});

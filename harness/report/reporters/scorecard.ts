@@ -116,9 +116,9 @@ function situationsIn(routes: readonly RouteRow[], report: Report): readonly Sit
 }
 
 /** The last column says why a repeat that is not safe gets no tick. */
-function isSaidByRepeat({ situation, state, trials }: ScoreCell, { count }: RouteRow): boolean {
+function isSaidByRepeat({ situation, state }: ScoreCell, { count }: RouteRow): boolean {
   const isUnsafe = count === "runs-again" || count === "server-error";
-  return isUnsafe && situation === "retry" && state === "limit" && trials.length > 0;
+  return isUnsafe && situation === "retry" && state === "limit";
 }
 
 function marksIn(rows: readonly ScoreRow[]): readonly Mark[] {

@@ -27,7 +27,7 @@ export function CellTrials({ cell, rowId, trialsMax }: { cell: ShownCell; rowId:
             <li key={name}>
               <b class={RESULTS[result].mark}>{RESULTS[result].words}</b>
               {` ${name}`}
-              {detail && <span class="soft">{`: ${detail}`}</span>}
+              {detail && <span class="soft">{` (${detail})`}</span>}
             </li>
           ))}
         </ul>

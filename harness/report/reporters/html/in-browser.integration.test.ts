@@ -62,7 +62,7 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
     const shown = page.locator(".trials:visible");
     expect(await shown.count()).toBe(0);
     await page.getByRole("link", { name: "retry: failed" }).click();
-    expect(await shown.innerText()).toContain("failed tested");
+    expect(await shown.textContent()).toContain("failed tested");
     await shown.getByRole("link", { name: "Close" }).click();
     expect(await shown.count()).toBe(0);
   });

@@ -19,10 +19,11 @@ import { notesOfRoutes } from "../route-rows.ts";
 import { isSaidIn, type Scorecard, scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { isResponsesOnly, watchedText } from "../watched-text.ts";
+import { withFewFootnotes } from "./few-footnotes.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { fitLines } from "./terminal-fit.ts";
-import { footnoteLines, gridLines, keyTableLines, legendText } from "./terminal-scorecard.ts";
+import { footnoteLines, gridLines, keyTableLines, legendText, packedFootnoteLines } from "./terminal-scorecard.ts";
 import type { Colors } from "./terminal-style.ts";
 import {
   harmLines,
@@ -52,9 +53,8 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
-  const card = scorecardOf(report);
+  const card = withFewFootnotes(scorecardOf(report));
   const titles = titleLines(report, card, colors);
-  const footnotes = footnoteLines(card, LINE_CHARACTERS_MAX);
   const end = [
     ...obstacleLines(report).map(colors.yellow),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
@@ -64,7 +64,10 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const remarks = inTurns(lists, result === "pass" ? PASS_REMARKS_MAX : REMARK_LINES_MAX);
   const details = detailLines(report, colors);
   // The line about what was watched takes one.
-  const room = PASS_LINES_MAX - 1 - [titles, footnotes, remarks, end].flat().length;
+  const free = PASS_LINES_MAX - 1 - [titles, remarks, end].flat().length;
+  const isTight = result === "pass" && card.footnotes.length > free;
+  const footnotes = isTight ? packedFootnoteLines(card) : footnoteLines(card, LINE_CHARACTERS_MAX);
+  const room = free - footnotes.length;
   const shown =
     result === "pass"
       ? details.filter(fits).slice(0, Math.max(0, room))
@@ -72,7 +75,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const lines = [
     ...failureLines(report, options, colors),
     ...titles,
-    ...gridLines(card, colors),
+    ...gridLines(card, colors, true),
     ...footnotes,
     ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX),
     watchedLine(report, lists.flat().length + details.length - remarks.length - shown.length, colors),

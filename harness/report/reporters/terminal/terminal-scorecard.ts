@@ -3,7 +3,7 @@
 import { KEY_HEADINGS, type KeyRow } from "../key-table.ts";
 import { MEANINGS, type Scorecard, type ScoreRow } from "../scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
-import { hanging, LINE_CHARACTERS_MAX, wrapped } from "./wrapped.ts";
+import { fits, hanging, LINE_CHARACTERS_MAX, wrapped } from "./wrapped.ts";
 
 /** The indent, the mark of the route, and a space. */
 const MARGIN = 4;
@@ -11,6 +11,9 @@ const MARGIN = 4;
 const OVERLAP = 2;
 /** A longer result of a key must not push its routes off the screen. */
 const RESULT_CHARACTERS_MAX = 36;
+
+/** With `--verbose`, which has no limit for its lines. */
+const NAME_CHARACTERS_MAX = 56;
 
 interface Layout {
   /** Between two headings. */
@@ -23,12 +26,13 @@ const TIGHTEST: Layout = { gap: 1, repeat: "short" };
 const LAYOUTS: readonly Layout[] = [{ gap: 2, repeat: "words" }, { gap: 1, repeat: "words" }, TIGHTEST];
 
 /** A name that is too long for any layout gets a line of its own, above its marks. */
-export function gridLines(card: Scorecard, colors: Colors): readonly string[] {
+export function gridLines(card: Scorecard, colors: Colors, isBrief = false): readonly string[] {
   const { rows, columns, folded } = card;
   if (rows.length === 0) return [];
   const lengths = rows.filter(({ cells }) => cells.length === columns.length).map((row) => nameOf(row).length);
-  const layout = LAYOUTS.find((one) => Math.max(...lengths) <= roomForNames(card, one)) ?? TIGHTEST;
-  const width = Math.max("route".length + 2 * OVERLAP, ...lengths.filter((one) => one <= roomForNames(card, layout)));
+  const layout = LAYOUTS.find((one) => !isBrief || Math.max(...lengths) <= roomForNames(card, one)) ?? TIGHTEST;
+  const room = isBrief ? roomForNames(card, layout) : NAME_CHARACTERS_MAX;
+  const width = Math.max("route".length + 2 * OVERLAP, ...lengths.filter((one) => one <= room));
   const headings = `${"route".padEnd(columns.length > 0 ? width - OVERLAP : width)}${titlesOf(card, layout)}${repeatTitle(layout)}`;
   return [
     colors.dim(" ".repeat(MARGIN) + headings),
@@ -83,6 +87,17 @@ export function legendText({ legend }: Scorecard, colors: Colors): string {
 
 export function footnoteLines({ footnotes }: Scorecard, width = Infinity): readonly string[] {
   return footnotes.flatMap((text, index) => hanging(`${String(index + 1).padStart(MARGIN - 1)} `, text, width));
+}
+
+/** For a pass that lacks room: short footnotes share a line. */
+export function packedFootnoteLines(card: Scorecard): readonly string[] {
+  const lines: string[] = [];
+  for (const line of footnoteLines(card, LINE_CHARACTERS_MAX)) {
+    const both = `${lines.at(-1)}  ${line}`;
+    if (lines.length > 0 && fits(both)) lines[lines.length - 1] = both;
+    else lines.push(line);
+  }
+  return lines;
 }
 
 export function keyTableLines(rows: readonly KeyRow[], colors: Colors, width = Infinity): readonly string[] {

@@ -1,0 +1,28 @@
+/** The brief report joins the footnotes of ticks that differ only in a list of names, such as those of fields. */
+
+import { grouped } from "../../../core/grouped.ts";
+import type { Scorecard } from "../scorecard.ts";
+
+/** The list ends the first sentence. */
+const AROUND_NAMES = /^((?:[^\s,.]+ ){4,}?)((?:[^\s,]+, )*[^\s,]+)(\. .*)$/;
+
+export function withFewFootnotes(card: Scorecard): Scorecard {
+  const cells = card.rows.flatMap((row) => row.cells);
+  const parts = card.footnotes.map((text, index) => {
+    const isOfTick = cells.some(({ footnote, mark }) => footnote === index + 1 && mark === "pass");
+    const [, start = text, names = "", end = ""] = (isOfTick && AROUND_NAMES.exec(text)) || [];
+    return { number: index + 1, start, names: names.split(", "), end };
+  });
+  const groups = [...grouped(parts, ({ start, end }) => start + end).values()];
+  const renumbered = <One extends { readonly footnote?: number | undefined }>(one: One): One => ({
+    ...one,
+    footnote: one.footnote && groups.findIndex((same) => same.some(({ number }) => number === one.footnote)) + 1,
+  });
+  return {
+    ...card,
+    rows: card.rows.map((row) => ({ ...renumbered(row), cells: row.cells.map(renumbered) })),
+    footnotes: groups.map(
+      (same) => same[0].start + [...new Set(same.flatMap(({ names }) => names))].join(", ") + same[0].end,
+    ),
+  };
+}
