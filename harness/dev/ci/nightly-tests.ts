@@ -76,6 +76,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "an installer with a slow restart",
     ["a short link cost no route", "that noise hides no race"],
   ],
+  "harness/journeys/earned-ticks.integration": [["after every third error", "after its trial has ended"]],
   "harness/journeys/mocks.integration": [
     ["gets lines with which it passes", "own mock passes", "leaves only that route undecided"],
   ],

@@ -34,6 +34,13 @@ export interface RouteSketch extends Partial<RouteFacts> {
   readonly statements?: readonly StatementSketch[];
 }
 
+/** The report of a run with this one route. */
+export function reportOfGroup(group: RouteGroup): Report {
+  const sketch = new HistorySketch().withoutGroundTruth();
+  for (const { reference } of group.trials) sketch.attempt({ operation: reference, key: null }, 0, 20, answer(201));
+  return reportWith(sketch, [group], []);
+}
+
 export function reportOfRoutes(
   routes: readonly RouteSketch[],
   untested: readonly string[] = [],
@@ -48,9 +55,16 @@ export function reportOfRoutes(
         20,
         answer(status),
       );
-  const groups = routes.map(
-    (one, index): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group: groupOfRoute(one, index) }),
-  );
+  return reportWith(sketch, routes.map(groupOfRoute), untested, known);
+}
+
+function reportWith(
+  sketch: HistorySketch,
+  routes: readonly RouteGroup[],
+  untested: readonly string[],
+  known?: readonly KnownFile[],
+): Report {
+  const groups = routes.map((group): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group }));
   const events = sketch
     .events()
     .map(

@@ -2,10 +2,12 @@
  * What a difference means when an event comes after the request that followed it in the recording. The clean plays of each
  * request alone show whose work it is.
  */
+
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
+import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isSurplus, varyingIn } from "./differences.ts";
 import { cleanOf } from "./right-ends.ts";
-import { hasClearQuantity, movesAmount } from "./roles/quantities.ts";
+import { amountOfCall, hasClearQuantity, isOtherNumber, movesAmount } from "./roles/quantities.ts";
 import { isInbox, isRecord } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
@@ -35,14 +37,38 @@ export function meaningOfOrder(found: Found): Meaning | undefined {
   if (isRecord(group, difference)) return "plausible";
   const arePeers = !isDropped && workOf(early) === workOf(late);
   const hasEarlyWork = differ(clean.end.changes, late);
+  // Credits that add up in the recorded order must reach the same sum in the other one.
+  if (addsUp(difference, [early, late])) return "doubtful";
   const isEarlyLost = !arePeers && hasEarlyWork && !differ(trial.end.changes, late);
   // Of two buyers of one seat, the second does nothing in either order.
   const isLateLost = (!arePeers || hasEarlyWork) && differ(late, []) && !differ(trial.end.changes, early);
-  if (isEarlyLost || (isLateLost && hasClearQuantity(group, difference))) return "doubtful";
+  if (isEarlyLost || (isLateLost && hasAmount(found))) return "doubtful";
   const isBooking = difference.side === "extra" || (kind === "update" && !arePeers);
   const isExtraCall = kind === "call" && difference.side === "extra" && !arePeers && differ(clean.end.changes, []);
   if (isExtraCall || (isBooking && isSurplus(difference) && movesAmount(group, difference))) return "doubtful";
   return arePeers ? "independent" : "plausible";
+}
+
+function hasAmount({ group, difference }: Found): boolean {
+  if (difference.side !== "other")
+    return (
+      hasClearQuantity(group, difference) ||
+      (difference.change.kind === "call" && amountOfCall(difference.change) !== undefined)
+    );
+  return (
+    isOtherNumber(group, difference) &&
+    movesAmount(group, { ...difference, found: difference.due, due: difference.found })
+  );
+}
+
+function addsUp(difference: StateDifference, alone: readonly Changes[]): boolean {
+  if (difference.side !== "other" || difference.change.kind !== "update") return false;
+  const { change, column, due } = difference;
+  const rows = alone.map((all) => all.find(({ place, row }) => place === change.place && row === change.row));
+  const [first = NaN, second = NaN] = rows.map((one) => Number(one?.cells[column]));
+  const was = Number(rows[0]?.was?.[column]);
+  // A version moves by one, and a stale event may rightly leave it.
+  return Math.abs(first + second - was - Number(due)) < SUM_TOLERANCE && [first, second].some((one) => one - was !== 1);
 }
 
 /** A row that holds the id of its event may still be the booking. */

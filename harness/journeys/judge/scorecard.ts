@@ -31,6 +31,8 @@ const UNFINISHED = "the run ended before its last trial. The scorecard says whic
 interface Evidence extends TrialResult {
   readonly situation: SituationId;
   readonly trial?: CellTrial;
+  /** The other route of its trial. */
+  readonly partner?: string | undefined;
 }
 
 export function cellsOf(group: RouteGroup): ScoreCell[] {
@@ -45,6 +47,11 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
     if (state === "pass" && obstacle) return { ...cell, state: "undecided", reason: obstacle };
     return state === "pass" && isBlind ? { ...cell, state: "limit", reason: NOT_PROVED } : cell;
   });
+}
+
+/** The trials of this route in which the other one takes part. */
+export function racesWith(group: RouteGroup, other: string): readonly CellTrial[] {
+  return evidenceOf(group).flatMap(({ partner, trial }) => (partner === other && trial) || []);
 }
 
 /** Why the route cannot pass, apart from its failures and questions. Known failures do not excuse these. */
@@ -79,6 +86,7 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   return {
     ...result,
     situation: situationOfTrial(group, trial),
+    partner: trial.sent.map((one) => group.restored.requests?.[one]?.route).find((one) => one !== group.restored.route),
     trial: {
       name: plainRequests(trial.words),
       result: result.state === "pass" ? "right" : result.state === "fail" ? "failed" : "undecided",

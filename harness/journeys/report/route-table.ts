@@ -12,14 +12,14 @@ import { followsFromRace } from "../../report/same-race.ts";
 import { isProved } from "../judge/route-defects.ts";
 import { recordsOfRepeat, routeNotes } from "../judge/route-notes.ts";
 import { maskedIn, rolesIn } from "../judge/route-roles.ts";
-import { cellsOf, routeObstacles } from "../judge/scorecard.ts";
+import { cellsOf, racesWith, routeObstacles } from "../judge/scorecard.ts";
 import { withKeyChecks } from "./key-results.ts";
 import { reportedTrialsOf } from "./reported-trials.ts";
 
 export function routeRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
   const groups = routeGroupsIn(judgement.history.scenarios);
   return [
-    ...groups.map((group) => withKeyChecks(rowOf(group, report), group, judgement)),
+    ...groups.map((group) => withKeyChecks(rowOf(group, groups, report), group, judgement)),
     ...groups.flatMap(({ restored }) => restored.lostRoutes ?? []).map(lostRowOf),
   ];
 }
@@ -38,16 +38,26 @@ function checkedCells(group: RouteGroup, { proof = [], reasons }: Report): Score
   return cellsOf(group).map((cell) => (cell.state === "pass" ? { ...cell, state, reason } : cell));
 }
 
-/** A race of two routes is a trial of only one of them. If it fails, the other route gets no tick for races either. */
+/** A race of two routes is a trial of the earlier one, so the later one may have no race of its own. */
+function asPartner(cell: ScoreCell, route: string, all: readonly RouteGroup[]): ScoreCell {
+  if (cell.situation !== "races" || cell.state !== "impossible") return cell;
+  const trials = all.flatMap((group) => racesWith(group, route));
+  if (trials.length === 0) return cell;
+  return trials.every(({ result }) => result === "right")
+    ? { situation: cell.situation, state: "pass", trials }
+    : { ...cell, state: "limit", reason: "its race with another route did not end right", trials };
+}
+
+/** If a race of two routes fails, the other route gets no tick for races either. */
 function besideRival(cell: ScoreCell, route: string, { invariants }: Report): ScoreCell {
   if (cell.situation !== "races" || cell.state === "fail" || cell.state === "undecided") return cell;
   const rival = invariants.flatMap(({ violations }) => violations).find((one) => one.route?.partners.includes(route));
   return rival ? { ...cell, state: "limit", reason: `it has a part in the failure of ${rival.route?.name}` } : cell;
 }
 
-function rowOf(group: RouteGroup, report: Report): ReportedRoute {
+function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.restored, repeatOf(group.restored)];
-  const cells = checkedCells(group, report).map((cell) => besideRival(cell, route, report));
+  const cells = checkedCells(group, report).map((cell) => besideRival(asPartner(cell, route, all), route, report));
   return {
     route,
     ...resultOf(group, cells, report),

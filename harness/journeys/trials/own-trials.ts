@@ -88,7 +88,8 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
   const facts = { isOnce, stops: run.findings.stops, records };
-  const plans = withoutTriedJobs(killTrials(handler, extent.isQuick, facts), extent);
+  const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
+  const plans = killTrials(own, extent.isQuick, facts);
   if (plans.length === 0) run.noteGap("crash", "limit", isHeard(handler) ? LEFT_BY_QUICK : UNHEARD);
   await tryAll(run, plans);
 }

@@ -33,7 +33,7 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request))
     return route.run.noteGap("races", "limit", "another request of this route does not play clean");
-  route.run.noteGap("races", "impossible", "no later request of the test uses its rows");
+  route.run.noteGap("races", "impossible", "no other request of the test can race with it");
   const later = laterThan(route).filter(
     (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one),
   );

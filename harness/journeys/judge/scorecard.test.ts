@@ -1,0 +1,143 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { reportOfGroup } from "../../dev/testing/route-sketch.ts";
+import { FAULT, group, KEYED, played, row } from "../../dev/testing/trial-sketch.ts";
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { missedGap } from "../../model/run/trial-situation.ts";
+
+const evidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
+const WAYS = {
+  retry: ["A201 A201", { kind: "repeat" }],
+  "at-once": ["A201 A409", {}],
+  errors: ["A500 A201", FAULT],
+  crash: ["A500 A201", { ...FAULT, fault: { ...FAULT.fault, id: "kill" } }],
+} as const;
+type Played = keyof typeof WAYS;
+const PLAYED = Object.keys(WAYS) as Played[];
+const OTHERS = SITUATION_IDS.filter((one) => !(one in WAYS)).map(
+  (situation): CellGap => ({ situation, kind: "impossible", reason: "no key" }),
+);
+
+function trial(situation: Played, changes: readonly StateChange[], end: Partial<RouteTrial["end"]> = {}) {
+  const [told, more] = WAYS[situation];
+  const reference = `${situation}${end.isSecondPlay ? "-again" : ""}`;
+  return played(told, changes, { ...more, reference, words: situation }, { situation, ...end });
+}
+
+function route(once: readonly StateChange[], trials: RouteTrial[], facts: Partial<RouteFacts> = {}) {
+  return group({ A201: once, "A201 A201": once }, { ...KEYED, evidence, gaps: OTHERS, ...facts }, trials);
+}
+
+function judged(one: RouteGroup) {
+  const { verdict, routes = [] } = reportOfGroup(one);
+  const cells = routes[0]?.cells ?? [];
+  return {
+    verdict,
+    routes,
+    cells,
+    ticks: cells.flatMap(({ state, situation }) => (state === "pass" ? situation : [])),
+  };
+}
+
+describe("whatever the names and values are", () => {
+  const named = (...hints: string[]) => fc.oneof(fc.constantFrom(...hints), fc.stringMatching(/^[a-z]{3,9}$/));
+  const word = named("skipped", "failed", "duplicate", "cancelled", "expired", "ignored", "void", "paid");
+  const pricedRow = fc
+    .tuple(
+      named("orders", "audit_log", "sessions", "idempotency_keys", "cache", "events", "attempts", "outbox"),
+      named("amount", "attempts", "version", "user_id", "position", "code"),
+      fc.oneof(fc.integer({ min: 600, max: 9_000_000 }).map(String), fc.constantFrom("19.99", "-30", "0.5", "40")),
+      named("status", "state", "receipt", "note", "result"),
+      word,
+    )
+    .map(([table, column, amount, label, text]) => row(table, { [label]: text, [column]: amount }));
+  const history = fc.record({
+    once: fc.uniqueArray(pricedRow, { minLength: 1, maxLength: 3, selector: ({ place }) => place }),
+    other: pricedRow,
+    text: word,
+    at: fc.constantFrom(...PLAYED),
+    harm: fc.constantFrom("second", "foreign", "drop", "unreached", "forgotten"),
+    isSecondPlay: fc.boolean(),
+    snapshot: fc.constantFrom("none", "older", "lists all"),
+  });
+
+  /** The oracle: a situation has a tick if it has a trial, none is missing, and each left exactly the clean rows. */
+  function earned({ trials, restored }: RouteGroup, once: readonly StateChange[]) {
+    return PLAYED.filter((situation) => {
+      const own = trials.filter(({ end }) => end.situation === situation);
+      const isMissed = restored.gaps?.some((gap) => gap.situation === situation);
+      return (
+        own.length > 0 && !isMissed && own.every(({ end }) => JSON.stringify(end.changes) === JSON.stringify(once))
+      );
+    });
+  }
+
+  test("a priced row more, a promised row less, or a missing trial takes the pass and the tick of its cell", () => {
+    const property = fc.property(history, ({ once, other, text, at, harm, isSecondPlay, snapshot }) => {
+      const [first = other] = once;
+      const added =
+        harm === "second" ? row(first.place, { ...first.cells, [Object.keys(first.cells)[0] ?? ""]: text }) : other;
+      // After a fault, a payment with the status `failed` is the record of that try.
+      const hasStatus = ["status", "state", "result"].some((column) => column in added.cells);
+      fc.pre(!(hasStatus && "fault" in WAYS[at][1] && ["second", "foreign"].includes(harm)));
+      const logs = snapshot === "lists all" && { logs: [...once, other].map(({ place }) => place) };
+      const facts = snapshot === "none" ? {} : { snapshot: { name: "smoke.routes.yaml", ...logs } };
+      const right = PLAYED.map((one) => trial(one, once));
+      const rest = right.filter(({ end }) => end.situation !== at);
+      const wrong = trial(at, harm === "drop" ? once.slice(1) : [...once, added], isSecondPlay ? { isSecondPlay } : {});
+      const broken =
+        harm === "unreached"
+          ? route(once, right, { ...facts, gaps: [...OTHERS, missedGap(at, "a trial")] })
+          : route(once, harm === "forgotten" ? rest : [...rest, wrong], facts);
+      expect(judged(route(once, right, facts))).toMatchObject({ verdict: "pass", ticks: PLAYED });
+      expect(judged(broken)).toMatchObject({
+        verdict: expect.stringMatching(/fail|inconclusive/),
+        ticks: earned(broken, once),
+      });
+    });
+    fc.assert(property, { numRuns: 400 });
+  });
+});
+
+const order = () => row("orders", { total: "30" });
+const right = () => PLAYED.map((one) => trial(one, [order()]));
+
+test.each([
+  ["impossible", "pass", "impossible", "pass"],
+  ["partial", "pass", "limit", "pass"],
+  ["limit", "limit", "limit", "pass"],
+  ["undecided", "undecided", "undecided", "inconclusive"],
+] as const)(
+  "a gap that is %s gives %s beside a right trial, %s alone, and the verdict %s",
+  (kind, beside, alone, verdict) => {
+    const gaps = [...OTHERS, { situation: "crash", kind, reason: "why" } as const];
+    const found = [right(), right().slice(0, -1)].map((trials) => judged(route([order()], trials, { gaps })));
+    expect(found.map(({ cells }) => cells.find(({ situation }) => situation === "crash")?.state)).toEqual([
+      beside,
+      alone,
+    ]);
+    expect(found.map((one) => one.verdict)).toEqual([verdict, verdict]);
+  },
+);
+
+test("a surplus that was seen once stays undecided, unless an experiment has explained it", () => {
+  const again = trial("errors", [order()], { isSecondPlay: true });
+  const others = right().filter(({ end }) => end.situation !== "errors");
+  const verdictOf = (first: RouteTrial) => judged(route([order()], [...others, again, first])).verdict;
+  expect(verdictOf(trial("errors", [order(), order()]))).toBe("inconclusive");
+  expect(verdictOf(trial("errors", [order(), order()], { isExplained: true }))).toBe("pass");
+  expect(verdictOf(trial("errors", []))).toBe("pass");
+});
+
+test("an unreached trial of an older history takes the tick of its cell", () => {
+  const older = group({ A201: [order()] }, { ...KEYED, missedTrials: ["A with a kill before the commit"] }, right());
+  expect(judged(older)).toMatchObject({ verdict: "inconclusive", ticks: ["retry", "at-once", "errors"] });
+});
+
+test("a route that no longer plays keeps the run from passing, and leaves the others decided", () => {
+  const { verdict, routes } = judged(route([order()], right(), { lostRoutes: [{ route: "B", reason: "not sent" }] }));
+  expect([verdict, ...routes.map(({ result }) => result)]).toEqual(["inconclusive", "pass", "inconclusive"]);
+});
