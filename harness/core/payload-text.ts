@@ -10,6 +10,18 @@ export function withValue(text: string, pointer: string, value: unknown): string
   return applyEdits(text, modify(text, pathOf(parseJson(text), pointer), value, {}));
 }
 
+/** With `10.0` for its first whole number. Undefined: it has none. */
+export function withDecimalPoint(text: string): string | undefined {
+  const nodes = [parseTree(text) ?? []].flat();
+  for (const { type, offset, length, children = [] } of nodes) {
+    const end = offset + length;
+    if (type === "number" && /^-?\d+$/.test(text.slice(offset, end)))
+      return `${text.slice(0, end)}.0${text.slice(end)}`;
+    for (const child of children) nodes.push(child);
+  }
+  return undefined;
+}
+
 /** Without the comments that some editors allow in JSON. */
 export function withoutComments(text: string): string {
   return stripComments(text);

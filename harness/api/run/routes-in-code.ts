@@ -9,5 +9,10 @@ export async function withRoutesInCode(target: Target, isWhole = true): Promise<
   const { ProjectFiles } = await import("../../detect/source/project-files.ts");
   const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
   const files = new ProjectFiles(resolve(target.directory, start.directory ?? "."));
-  return { ...target, ...(isWhole && { routesInCode: writingRoutesIn(files) }), sources: () => files.sources };
+  return {
+    ...target,
+    ...(isWhole && { routesInCode: writingRoutesIn(files) }),
+    sources: () => files.sources,
+    texts: () => files.texts,
+  };
 }

@@ -14,6 +14,8 @@ const SKIPPED =
 /** Further down, these may be the names of routes or modules. */
 const SKIPPED_AT_THE_TOP = /^(env|build|target|docs?|examples?|public|frontend|reports)$/;
 const SOURCE = /\.([cm]?[jt]s|py|go|java|kt|prisma|properties)$|(^|\/)application[\w-]*\.ya?ml$/;
+const OTHER_TEXT =
+  /\.(rb|php|rs|cs|exs?|scala|swift|sql|graphql|proto)$|(openapi|swagger|schema)[\w.-]*\.(json|ya?ml)$/i;
 const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftest)\.py$/;
 const IMPORTED = /(?<=from ["'])\.\.\/[\w./-]+\.[cm]?[jt]s(?=["'])/g;
 /** Such a line is minified code or data, and would make the searches slow. */
@@ -35,6 +37,7 @@ export class ProjectFiles {
   readonly directory: string;
   #paths: readonly string[] | undefined;
   #sources: readonly SourceFile[] | undefined;
+  #texts: readonly SourceFile[] | undefined;
 
   constructor(directory: string) {
     this.directory = directory;
@@ -86,6 +89,19 @@ export class ProjectFiles {
     const imported = own.flatMap(({ path, text }) => (text.match(IMPORTED) ?? []).map((one) => join(path, "..", one)));
     this.#sources = [...own, ...[...new Set(imported)].filter((path) => path.startsWith("../")).map(read)];
     return this.#sources;
+  }
+
+  /** The sources, code in other languages, schemas, and OpenAPI documents. */
+  get texts(): readonly SourceFile[] {
+    const inDocs = () =>
+      ["doc", "docs"].flatMap((folder) => this.#entries(folder).map(({ name }) => join(folder, name)));
+    this.#texts ??= [
+      ...this.sources,
+      ...[...this.paths, ...inDocs()]
+        .filter((path) => OTHER_TEXT.test(path))
+        .map((path) => ({ path, text: this.text(path) })),
+    ];
+    return this.#texts;
   }
 
   foldersIn(folder: string): readonly string[] {

@@ -32,7 +32,7 @@ function placesBelow({ anyOf = [], properties = {}, additionalProperties: values
     ...anyOf.flatMap((option, index) => placesBelow(option, { ...at, $ref: `${at.$ref}/anyOf/${index}` })),
     ...Object.entries(properties).flatMap(([name, form]) => from(form, name, `properties/${name}`)),
     ...(typeof values === "object"
-      ? from(values, at.pattern.endsWith("routes") ? ".+" : String.raw`\w[\w-]*`, "additionalProperties")
+      ? from(values, /(routes|respond)$/.test(at.pattern) ? ".+" : String.raw`\w[\w-]*`, "additionalProperties")
       : []),
   ];
 }

@@ -1,10 +1,13 @@
 /** What a call to the team's own mock is about. Calls with nothing in common are taken to be independent. */
+import { unescape as unescaped } from "node:querystring";
 import { bodyFields, type Fields, fieldText, formFields } from "../../model/client/request-fields.ts";
 import { digestOf } from "../processor/keyed-request.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 const NAMING_FIELD = /([/_-](id|ids\/\d+|ref|reference|key|number|email|account|sku)|[a-z](Id|ID|Ref|Reference))$/;
+const REFERENCE =
+  /ref(erence)?(_?(id|no|number))?$|external|idempot|metadata|(order|request|transaction|correlation)_?(id|no|number)$/i;
 /** It has a digit, and is no time, amount, or sentence. */
 const LONG_ID = /^(?!\d{4}-\d\d-\d\d|[\d.]+$)(?=.*\d)[\w.:@-]{8,200}$/;
 
@@ -18,12 +21,17 @@ export interface Subject {
   readonly form: string;
   /** The ids in its path, its query, and its body. */
   readonly names: readonly string[];
+  /** Those of the names that the service seems to have chosen for a new object. */
+  readonly references: readonly string[];
   readonly hasIdInPath: boolean;
 }
 
 export function subjectOf({ route, noun, digest }: SeenCall, { path, query }: Incoming, body: Fields): Subject {
   const pattern = route.split("/");
-  const inPath = path.split("/").filter((_, at) => pattern[at] === "*");
+  const inPath = path
+    .split("/")
+    .filter((_, at) => pattern[at] === "*")
+    .map((part) => unescaped(part));
   const fields = new Map([...formFields(query), ...body]);
   const named = namesIn(fields);
   return {
@@ -33,6 +41,7 @@ export function subjectOf({ route, noun, digest }: SeenCall, { path, query }: In
     digest,
     form: digestOf([route, [...fields].filter(([pointer]) => !named.has(pointer)).sort()]),
     names: [...inPath, ...named.values()],
+    references: [...named].flatMap(([pointer, name]) => (REFERENCE.test(pointer) ? name : [])),
     hasIdInPath: inPath.length > 0,
   };
 }

@@ -4,7 +4,7 @@ import { messageOf } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { movesMoney } from "../../model/run/outbound.ts";
-import type { DependencyFile } from "../../model/target/target-dependencies.ts";
+import type { DependencyFile, FixedReply } from "../../model/target/target-dependencies.ts";
 import { forwarded } from "../processor/forward.ts";
 import { type Incoming, jsonReply, type Reply } from "../processor/processor-server.ts";
 import { documentedHandler } from "./documented-routes.ts";
@@ -57,25 +57,30 @@ function matches(pattern: string, { method, path }: Target): boolean {
 }
 
 /** `noun` is that of the preset. A route that moves money there also does so with a fixed response. */
-function fixedHandler({ respond = {} }: DependencyFile, request: Incoming, noun: string): Handler | null {
-  const [pattern, response] = Object.entries(respond).find(([one]) => matches(one, request)) ?? [];
+function fixedHandler(file: DependencyFile, request: Incoming, noun: string): Handler | null {
+  const [pattern, response] = responseTo(file, request) ?? [];
   if (pattern === undefined || response === undefined) return null;
-  const execute = (): Executed => {
-    const { status, headers, body = "" } = response;
-    const id = newId("id");
-    const fill = (text: string): string => filledIn(text, { id });
-    const own = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), fill(value)]);
-    const type = typeof body === "string" ? "text/plain" : "application/json";
-    const text = status === 204 ? "" : fill(typeof body === "string" ? body : JSON.stringify(body));
-    const reply = { status, headers: { "content-type": type, ...Object.fromEntries(own) }, body: text };
-    return { result: resultOf(status), id, reply };
-  };
+  const execute = (): Executed => fixedReply(response, newId("id"));
   // `POST /*` stands for many routes, and each has its own count.
   return {
     route: pattern.includes("*") ? routeOf(request) : pattern,
     noun: movesMoney({ noun }) ? noun : "call",
     execute,
   };
+}
+
+/** The first entry of `respond` that matches. */
+export function responseTo({ respond = {} }: DependencyFile, request: Target) {
+  return Object.entries(respond).find(([pattern]) => matches(pattern, request));
+}
+
+export function fixedReply({ status, headers, body = "" }: FixedReply, id: string): Executed {
+  const fill = (text: string): string => filledIn(text, { id });
+  const own = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), fill(value)]);
+  const type = typeof body === "string" ? "text/plain" : "application/json";
+  const text = status === 204 ? "" : fill(typeof body === "string" ? body : JSON.stringify(body));
+  const reply = { status, headers: { "content-type": type, ...Object.fromEntries(own) }, body: text };
+  return { result: resultOf(status), id, reply };
 }
 
 function forwardHandler({ forward }: DependencyFile, request: Incoming): Handler | null {

@@ -1,8 +1,8 @@
 /** The state of a mock for checkpoints: a table for each route, and a row for each call that took effect. */
 import { parseJson } from "../../core/json.ts";
 import type { Fields } from "../../model/client/request-fields.ts";
-import { siteOf } from "../../model/run/outbound.ts";
-import type { RestorableStore, Row, StoreState, TableState } from "../../model/run/store-state.ts";
+import { type Route, siteOf } from "../../model/run/outbound.ts";
+import type { GuessedReply, RestorableStore, Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { tableOf, withRows } from "../../model/run/table-state.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { Incoming } from "../processor/processor-server.ts";
@@ -29,6 +29,7 @@ export class ExecutedCalls implements RestorableStore {
   readonly #byKey = new SavedMap<Effect>();
   /** The last PUT or DELETE of each URL. */
   readonly #byUrl = new SavedMap<Effect>();
+  #notes: Required<Pick<StoreState, "guesses" | "mergedCalls">> = { guesses: [], mergedCalls: [] };
 
   /** `save` keeps the rest of the mock's state. */
   constructor(save: () => Restore, forwarded?: ForwardedCalls) {
@@ -39,7 +40,9 @@ export class ExecutedCalls implements RestorableStore {
   async read(): Promise<StoreState> {
     const [counts, byKey, byUrl] = [[...this.#counts], this.#byKey.save(), this.#byUrl.save()];
     const rest = [byKey, byUrl, this.#save(), this.forwarded?.save()];
+    const notes = this.#notes;
     const hidden: Restore = () => {
+      this.#notes = notes;
       this.#counts = new Map(counts);
       for (const restore of rest) restore?.();
     };
@@ -47,6 +50,7 @@ export class ExecutedCalls implements RestorableStore {
       tables: this.#tables,
       counters: new Map(),
       hidden,
+      ...notes,
       ...(this.forwarded && { doubts: this.forwarded.doubts }),
     };
   }
@@ -59,6 +63,10 @@ export class ExecutedCalls implements RestorableStore {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#tables = new Map();
     this.forwarded?.[Symbol.dispose]();
+  }
+
+  noteGuess(guess: GuessedReply & Route): void {
+    this.#notes = { ...this.#notes, guesses: [...this.#notes.guesses, guess] };
   }
 
   /** The same handler, with ids that follow from the state. It adds the row as soon as the call takes effect. */
@@ -75,7 +83,11 @@ export class ExecutedCalls implements RestorableStore {
       const { value, hasIds } = withSeededIds(effect.seed, () => handler.execute(lookup));
       if (hasIds && first === undefined) this.#counts.set(call.route, count + 1);
       const executed = value instanceof Promise ? await value : value;
-      if (executed.result !== "executed" || call.noun === null || earlier() !== undefined) return executed;
+      if (executed.result !== "executed" || call.noun === null) return executed;
+      const isSameWrite = this.#byUrl.get(row.url)?.digest === call.digest;
+      if (earlier() !== undefined && call.undeclaredKey !== undefined && !isSameWrite)
+        this.#notes = { ...this.#notes, mergedCalls: [...this.#notes.mergedCalls, siteOf(call)] };
+      if (earlier() !== undefined) return executed;
       if (keyed !== null) this.#byKey.set(keyed, effect);
       if (/^(PUT|DELETE) /.test(call.route)) this.#byUrl.set(row.url, effect);
       this.#add(call, row);

@@ -1,5 +1,5 @@
 /** What a mock of the team has been sent, and what it has responded. It keeps all of that through a restore. */
-import { randomBytes, randomUUID } from "node:crypto";
+import { randomBytes, randomInt, randomUUID } from "node:crypto";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { bearsOn, type Subject } from "./call-subject.ts";
@@ -66,9 +66,7 @@ export class OwnServer implements Disposable {
 
   /** The key itself, or one of the same form that the server has not seen. */
   unusedKey(key: string): string {
-    const suffix = randomBytes(SUFFIX_BYTES).toString("hex");
-    const start = key.slice(0, Math.max(KEPT_KEY_CHARACTERS, key.length - suffix.length));
-    const unused = !this.#keys.has(key) ? key : UUID.test(key) ? randomUUID() : start + suffix;
+    const unused = this.#keys.has(key) ? otherLike(key) : key;
     this.#keys.add(unused);
     return unused;
   }
@@ -92,4 +90,13 @@ export class OwnServer implements Disposable {
     const shared = servers.get(this.#url);
     if (shared !== undefined && --shared.users === 0) servers.delete(this.#url);
   }
+}
+
+/** A random key or reference of the same form. */
+export function otherLike(key: string): string {
+  if (/^\d+$/.test(key)) return key.replace(/\B\d/g, () => String(randomInt(10)));
+  const suffix = randomBytes(SUFFIX_BYTES).toString("hex");
+  return UUID.test(key)
+    ? randomUUID()
+    : key.slice(0, Math.max(KEPT_KEY_CHARACTERS, key.length - suffix.length)) + suffix;
 }

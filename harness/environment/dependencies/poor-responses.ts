@@ -1,8 +1,10 @@
 /** A test that fails after a call to a mock may fail on what the fixed response lacks. Says what to write instead. */
+
 import { escaped } from "../../core/escaped.ts";
+import { flowOf } from "../../core/yaml-flow.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { SourceText } from "../../model/target/target.ts";
-import { type DependencyFile, GUESSED_BODY } from "../../model/target/target-dependencies.ts";
+import { type DependencyFile, GUESSED_BODY, withoutDefaults } from "../../model/target/target-dependencies.ts";
 import { covers } from "./declared-routes.ts";
 import { type ReadField, readFields } from "./read-fields.ts";
 import type { SeenCall } from "./seen-call.ts";
@@ -120,19 +122,8 @@ function betterOf({ fixed = { status: 200, headers: {}, body: GUESSED_BODY }, mi
   return { ...fixed, body: body as Fixed["body"] };
 }
 
-function lineOf(route: string, { status, headers, body }: Fixed): string {
-  const response = { ...(status !== 200 && { status }), ...(Object.keys(headers).length > 0 && { headers }), body };
-  return `${JSON.stringify(route.replaceAll("[redacted]", "*"))}: ${flowOf(response)}`;
-}
-
-/** YAML on one line. */
-function flowOf(value: unknown): string {
-  if (!isMap(value)) return JSON.stringify(value);
-  const members = Object.entries(value).filter(([, one]) => one !== undefined);
-  const texts = members.map(
-    ([name, one]) => `${/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)}: ${flowOf(one)}`,
-  );
-  return texts.length === 0 ? "{}" : `{ ${texts.join(", ")} }`;
+function lineOf(route: string, response: Fixed): string {
+  return `${JSON.stringify(route.replaceAll("[redacted]", "*"))}: ${flowOf(withoutDefaults(response))}`;
 }
 
 function has(body: unknown, [name, ...rest]: readonly string[]): boolean {

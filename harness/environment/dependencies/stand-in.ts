@@ -9,7 +9,7 @@ import {
   PROVIDER_RETRY_AFTER_S,
   routeLine,
 } from "../../model/run/outbound.ts";
-import type { DependencyFile, KeyPlace } from "../../model/target/target-dependencies.ts";
+import { type DependencyFile, declaredKeyOf, type KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { KeyStore, type KeyUse } from "../processor/key-store.ts";
 import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
@@ -25,6 +25,7 @@ import { executedBy, handlerOf, isRead, routeOf } from "./declared-routes.ts";
 import { callRow, ExecutedCalls } from "./executed-calls.ts";
 import { ForwardedCalls } from "./forwarded-calls.ts";
 import { asStep } from "./held-call.ts";
+import { Lookups } from "./lookups/lookups.ts";
 import { namesInCall, newNamesIn } from "./names.ts";
 import { type Executed, type Handler, NO_PRESET, newId, type Preset } from "./preset.ts";
 import { PRESETS } from "./presets/list.ts";
@@ -43,6 +44,7 @@ export class StandIn {
   readonly file: DependencyFile;
   readonly keyPlace: KeyPlace | null;
   readonly announced = new AnnouncedObjects();
+  readonly lookups: Lookups;
   readonly #preset: Preset;
   readonly #keys = new KeyStore<Executed>();
   /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
@@ -57,7 +59,8 @@ export class StandIn {
     this.name = name;
     this.file = file;
     this.#preset = preset ?? (file.preset === undefined ? NO_PRESET : PRESETS[file.preset](file));
-    this.keyPlace = file.key ?? this.#preset.key;
+    this.keyPlace = declaredKeyOf(file) ?? this.#preset.key;
+    this.lookups = new Lookups(file);
     this.#log = log;
     this.#faults = faults;
   }
@@ -77,10 +80,11 @@ export class StandIn {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
-    const handler = handlerOf(this.file, this.announced.over(this.#preset), request, text);
+    const declared = handlerOf(this.file, this.announced.over(this.#preset), request, text);
     const keyPlace = this.#preset.keysOnlyPosts && method !== "POST" ? null : this.keyPlace;
     const key = (keyPlace && valueIn(request, text, fields, keyPlace)) || null;
     const usualKey = this.file.ignoresKeys ? undefined : headers["idempotency-key"];
+    const handler = this.lookups.over(declared, { request, text, fields, key: key ?? usualKey?.toString() ?? null });
     const call = this.#log.add({
       dependency: this.name,
       route: handler?.route ?? routeOf(request),
@@ -136,6 +140,7 @@ export class StandIn {
    */
   forgetBefore(time: number): void {
     this.#keys.forgetBefore(time);
+    this.lookups.objects.forgetBefore(time);
     this.#preset.forgetBefore?.(time);
     for (const [url, { at }] of this.#lastWrites) if (at < time) this.#lastWrites.delete(url);
   }
@@ -145,13 +150,20 @@ export class StandIn {
     const { forward } = this.file;
     this.#executed ??= new ExecutedCalls(
       () => {
-        const parts = [this.#keys.save(), this.announced.save(), this.#lastWrites.save(), this.#preset.save?.()];
+        const parts = [
+          this.#keys.save(),
+          this.announced.save(),
+          this.#lastWrites.save(),
+          this.#preset.save?.(),
+          this.lookups.objects.save(),
+        ];
         return () => {
           for (const restore of parts) restore?.();
         };
       },
       forward === undefined ? undefined : new ForwardedCalls(this.name, this.file, forward),
     );
+    this.lookups.onGuess = (guess) => this.#executed?.noteGuess({ ...guess, dependency: this.name });
     return this.#executed;
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { namesInReply, type Subject } from "./call-subject.ts";
-import type { Exchange, OwnServer } from "./own-server.ts";
+import { type Exchange, type OwnServer, otherLike } from "./own-server.ts";
 
 const WRITES_MAX = 20;
 /** A short number may also be an amount. */
@@ -30,8 +30,14 @@ export async function replyOfTwin(
 ): Promise<TwinReply | null> {
   const made = writes.flatMap((write) => newIdsOf(write).map(([, id]) => id));
   const hasFixedKey = server.keyHeader === undefined && [call, ...writes].some(({ sentKey }) => sentKey !== null);
-  if (writes.length > WRITES_MAX || hasFixedKey || !call.subject.names.some((name) => made.includes(name))) return null;
+  const references = call.subject.isWrite ? [] : call.subject.names.filter((name) => isReference(server, name));
+  const hasObject = references.length > 0 || call.subject.names.some((name) => made.includes(name));
+  if (writes.length > WRITES_MAX || hasFixedKey || !hasObject) return null;
   const [twins, keys] = [new Map<string, string>(), new Map<string, string>()];
+  for (const reference of references) {
+    const twin = otherLike(reference);
+    twins.set(reference, twin).set(encodeURIComponent(reference), encodeURIComponent(twin));
+  }
   const send = ({ request, sentKey }: Call): Promise<Reply> => {
     if (sentKey !== null && !keys.has(sentKey)) keys.set(sentKey, server.unusedKey(sentKey));
     const [path = "", query = "", body = ""] = [request.path, request.query, request.body.toString("latin1")].map(
@@ -54,6 +60,12 @@ export async function replyOfTwin(
   );
   const { "content-length": _, ...headers } = reply.headers;
   return { reply: { ...reply, headers, body: Buffer.from(body, "latin1") }, ids: new Set(twins.keys()) };
+}
+
+/** The service has chosen this name for an object that it created, so the twin can have another one. */
+function isReference({ effects }: OwnServer, name: string): boolean {
+  const first = effects.find(({ names }) => names.has(name));
+  return DISTINCT_ID.test(name) && first !== undefined && first.subject.references.includes(name);
 }
 
 /** By JSON pointer. */

@@ -70,10 +70,14 @@ async function proved(given: Given, name: string, session: Session): Promise<Pro
       throw withGuessedCall(error, target.file, calls, files);
     });
     const requests = await withAnsweredCalls(given, calls, test, () => true);
+    const hasWritten = (one: string): boolean =>
+      calls.some(({ dependency, noun }) => dependency === one && noun !== null);
     // The call of a job may come after the end of the test.
     const hasKeys = (one: string): boolean =>
       calls.some(({ dependency, undeclaredKey }) => dependency === one && undeclaredKey !== undefined) ||
-      (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined && sendsCallKeys(files));
+      (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined &&
+        !hasWritten(one) &&
+        sendsCallKeys(files));
     const keyed = withKeysAt(withStart({ ...given, isInstalled: true }, { ...found }), hasKeys);
     return {
       ...keyed,

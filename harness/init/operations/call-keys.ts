@@ -35,12 +35,9 @@ export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolea
       hasKeys(name),
   );
   if (names.length === 0) return { given, notes: [] };
-  const advice = "Remove `key` if the provider ignores that header, or a run misses its duplicates";
+  const advice = "If the provider ignores that header, replace `key` with `ignoresKeys: true`";
   const keyed = names.map((name) => [name, { ...mapIn(all, [name]), key: KEY }]);
-  const reasons = names.map((name) => {
-    const before = given.reasons?.[`dependencies/${name}`];
-    return [`dependencies/${name}`, `${before ? `${before}. ` : ""}Calls carry an ${KEY.header}. ${advice}`];
-  });
+  const reasons = names.map((name) => [`dependencies/${name}`, `a guess. ${advice}`]);
   return {
     given: {
       ...given,

@@ -1,6 +1,8 @@
 /** A guessed mock answers only `POST /*`. Names the other calls of the service, and adds their routes to the file. */
+
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { likelyEmptyList } from "../../environment/dependencies/lookups/likely-shapes.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
@@ -90,7 +92,7 @@ function withRoute(given: Given, call: Call, files: ProjectFiles): Given {
   const documented = documentedResponse(files, call.route);
   const note = documented ? `the service calls ${nameOf(call)}, which responds as the README says` : guessNote(call);
   return noted(
-    withResponse(given, call, documented ?? GUESSED_BODY),
+    withResponse(given, call, documented ?? likelyEmptyList(files.texts, call.route) ?? GUESSED_BODY),
     call,
     documented ? "documented" : "guessed",
     note,

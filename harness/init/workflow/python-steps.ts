@@ -59,8 +59,13 @@ function installCommands(project: CiProject): readonly string[] {
   const hasPythonTest = /\b(pytest|python[\d.]*)\b/.test(JSON.stringify(valueIn(project.target, ["journeys"]) ?? ""));
   const ofTests = hasPythonTest ? project.find(...TEST_REQUIREMENTS) : undefined;
   const forTests = ofTests === undefined ? [] : [`${pip} -r ${pathOf(ofTests)}`];
+  // A test that starts with plain `python` does not see the packages in the environment of the service.
+  const isOutside =
+    venv !== undefined && /"command":"python[\d.]* /.test(JSON.stringify(valueIn(project.target, ["journeys"]) ?? ""));
+  const lists = isOutside ? [project.find("requirements.txt") ?? [], ofTests ?? []].flat() : [];
+  const forOtherPython = lists.map((file) => `python -m pip install -r ${pathOf(file)}`);
   // The run would make the environment too late for the packages of the test.
-  if (installs) return forTests.length === 0 ? [] : [own, ...forTests];
+  if (installs) return [...(forTests.length === 0 ? [] : [own, ...forTests]), ...forOtherPython];
   const [list, manifest] = [project.find("requirements.txt"), project.find("pyproject.toml", "setup.py")];
   const isPackage =
     manifest?.endsWith("setup.py") || /^\[(project|tool\.poetry)\]/m.test(project.read("pyproject.toml"));
@@ -68,5 +73,10 @@ function installCommands(project: CiProject): readonly string[] {
     ? `-r ${pathOf(list)}`
     : manifest && isPackage && `-e ${shellWord(`./${relative(serviceFolder, join(root, manifest, ".."))}`)}`;
   if (!wanted) return forTests;
-  return [...(venv === undefined ? [] : [`python -m venv ${shellWord(venv)}`]), `${pip} ${wanted}`, ...forTests];
+  return [
+    ...(venv === undefined ? [] : [`python -m venv ${shellWord(venv)}`]),
+    `${pip} ${wanted}`,
+    ...forTests,
+    ...forOtherPython,
+  ];
 }

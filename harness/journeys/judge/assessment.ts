@@ -27,6 +27,8 @@ const LEVELS = ["failure", "question", "note"] as const;
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
   const { beforeRepeat } = trial.end;
   const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
+  // The mock may have caused whatever is wrong. Its cell asks for the response.
+  if (last !== undefined && trial.end.unknownCall) return { ...last, differences: [], response: null };
   if (last === undefined || beforeRepeat === undefined) return last;
   // A client that has its success sends no repeat, so ours must not hide what it repairs.
   const earlier = { ...trial, end: { ...trial.end, changes: beforeRepeat } };

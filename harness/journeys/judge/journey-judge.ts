@@ -22,6 +22,7 @@ import { extended } from "../../judge/extended.ts";
 import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { isRouteGroup } from "../../model/run/route-group.ts";
+import { providerQuestions } from "./provider-doubts.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
 import { routeFootprints } from "./route-notes.ts";
@@ -46,7 +47,7 @@ const journeyJudge: JourneyJudge = {
   ],
   footprints: routeFootprints,
   repeatQuestions: routeQuestions,
-  callQuestions,
+  callQuestions: (group) => [...callQuestions(group), ...providerQuestions(group)],
   recoveryQuestions,
   places: routePlaces,
 };

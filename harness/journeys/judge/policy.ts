@@ -5,6 +5,7 @@
 
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
+import { isCallOfPausedOwner, isSecondCharge, mayMoveMoney } from "./keyless-calls.ts";
 import { meaningOfOrder } from "./other-order.ts";
 import { hasSuccess } from "./right-ends.ts";
 import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
@@ -81,6 +82,13 @@ export const POLICY: readonly Rule<Case>[] = [
     applies: (found) => meaningOfOrder(found) === "doubtful",
   },
   {
+    id: "paused-before-call",
+    level: "note",
+    when: "The owner of a lease is paused before a call to a provider without keys, and makes it after its successor. The cell is a limit, and gets no tick",
+    because: "only a provider key can prevent that",
+    applies: isCallOfPausedOwner,
+  },
+  {
     id: "retry-mark",
     level: "note",
     when: "The new row of a key or a job counts its tries, from 0 or 1, or has the text or the time of an error",
@@ -142,6 +150,19 @@ export const POLICY: readonly Rule<Case>[] = [
     when: "The same for a call, on a route that promises nothing and whose repeat is safe",
     because: "its booking was reversed, but the call was made",
     applies: (found) => isCall(found) && !promisesOnce(found.group) && isReversed(found, isRecord(found)),
+  },
+  {
+    id: "second-charge",
+    level: "failure",
+    when: "A fault repeats a payment with an amount at a dependency with `ignoresKeys`, and the file has no `atMostOnce`",
+    applies: isSecondCharge,
+  },
+  {
+    id: "call-with-amount",
+    level: "question",
+    when: "The next rule would excuse a payment, or a call with an amount for which the file has no `atMostOnce`",
+    because: "the dependency takes no key, and the call may move money",
+    applies: mayMoveMoney,
   },
   {
     id: "call-without-key",

@@ -67,6 +67,15 @@ export function choicesAt(group: RouteGroup, difference: StateDifference): Quest
   ];
   // `allowed` would permit far more than this call.
   if (doubtAboutCall(group, difference)) return choices;
+  const { keylessCalls, faultMay } = group.restored;
+  const { place } = difference.change;
+  const isTolerated = keylessCalls?.[place] && faultMay[place] === (difference.side === "missing" ? "lose" : "repeat");
+  if (isTolerated && keylessCalls[place]?.atMostOnce !== undefined) return choices;
+  if (isTolerated)
+    return [
+      { when: "if it must not happen twice", line: `dependencies.${dependency}.atMostOnce: true` },
+      { when: "if a fault may repeat it", line: `dependencies.${dependency}.atMostOnce: false` },
+    ];
   const other =
     difference.side === "missing"
       ? { when: "if a fault may lose it", line: `dependencies.${dependency}.atMostOnce: true` }

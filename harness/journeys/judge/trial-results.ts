@@ -1,10 +1,12 @@
 /** What each trial of a route has shown, for its cell in the scorecard. No wrong play is dropped without an explanation. */
+
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { CellState } from "../../model/run/scorecard.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { type Assessment, isWrong, levelOf } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
+import { providerDoubtIn } from "./provider-doubts.ts";
 import { assessmentsOf, countedTrials } from "./route-tallies.ts";
 
 export interface TrialResult {
@@ -37,6 +39,8 @@ function resultOf(
 ): TrialResult | undefined {
   const found = counted.get(trial) ?? assessmentsOf(group).get(trial);
   if (found === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
+  const ofProvider = isWrong(found) ? undefined : providerDoubtIn(trial, found);
+  if (ofProvider !== undefined) return ofProvider;
   if (counted.has(trial)) return ofLevel(group, found);
   if (trial.end.isSecondPlay) return { state: "undecided", reason: awaitedRecovery(trial) };
   if (trial.end.isExplained) return undefined;

@@ -38,7 +38,7 @@ export function wrongResponseIn(comparison: Comparison, isRight: boolean): Wrong
 
 function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const { trial, explainsResponses } = comparison;
-  if (trial.kind === "variation") return replayOfOtherRequest(comparison);
+  if (trial.kind === "variation") return replayOfOtherRequest(comparison) ?? sharedProviderKey(comparison);
   if (trial.fault && !hasSuccess(trial)) return lastingRefusal(comparison, isRight);
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
   return isRight ? (otherResults(comparison) ?? otherAmount(comparison) ?? serverError(comparison)) : null;
@@ -68,6 +68,24 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
     work: "lacking",
     found: "a different request with a used key gets a success, and is not executed",
     expected: "a refusal",
+  };
+}
+
+/** The third sequence of such a trial has the second user with a key of their own. */
+function sharedProviderKey({ group, trial }: Comparison): Finding | null {
+  const [, , withOwnKey] = trial.end.expects ?? [];
+  const due = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
+  const countIn = (changes: typeof due, site: string): number => changes.filter(({ place }) => place === site).length;
+  const lost = due.find(
+    ({ kind, place }) => kind === "call" && countIn(trial.end.changes, place) < countIn(due, place),
+  );
+  if (lost === undefined) return null;
+  return {
+    kind: "shared-provider-key",
+    told: trial.end.responses.at(-1)?.reading === "success" ? "success" : "refusal-after-failure",
+    work: "lacking",
+    found: `two users send the same key, and ${lost.place} takes effect only for the first`,
+    expected: "one effect at the provider for each user",
   };
 }
 

@@ -1,7 +1,9 @@
 /** The places that equal plays write differently. They are left out and named, so that the rest of a route can be tested. */
+
 import type { StateChange, StateDifference, Varying } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
 import { Doubts } from "./doubts.ts";
+import { GuessedReplies } from "./guessed-replies.ts";
 
 type Growing = Record<string, Varying[string]>;
 
@@ -12,6 +14,7 @@ export function isSlight({ side, change }: StateDifference): boolean {
 
 export class Noise {
   readonly doubts = new Doubts();
+  readonly guesses = new GuessedReplies();
   /** No clean play of a request writes them, so a timer does. */
   readonly ofTimers = new Set<string>();
   /** These prevent a pass, because an effect may hide there. */

@@ -8,6 +8,7 @@ import type { Member } from "../../runner/trials/group.ts";
 import { Trial, type TrialTools } from "../../runner/trials/trial.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import type { Caller } from "./doubts.ts";
+import type { Guess } from "./guessed-replies.ts";
 import { readResponse, varyingFieldsOf } from "./readings.ts";
 import type { RestorableTarget } from "./restorable-target.ts";
 
@@ -72,6 +73,8 @@ export class Play {
   isChangedByAge = false;
   /** A mock of the team may have responded as it did because of other plays. */
   isDoubtful = false;
+  /** The calls to which a mock could only guess the response. */
+  guesses: readonly Guess[] = [];
   /** By column: was its time a stamp of the past when it first aged? Otherwise it was a deadline. */
   readonly agedTimes = new Map<string, boolean>();
   /** The sites that differed at any look, also if a later look found them right. */
@@ -159,6 +162,11 @@ export class Play {
     const now = await target.checkpoint();
     const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
     this.isDoubtful = target.noise.doubts.note(this.base, now, main, members);
+    this.guesses = target.noise.guesses.between(this.base, now);
+    const merged = now.states.flatMap(({ mergedCalls = [] }, at) =>
+      mergedCalls.slice(this.base.states[at]?.mergedCalls?.length),
+    );
+    if (merged.length > 0) this.end.mergedCalls = merged;
     this.end.changes = target.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
     return this.end.changes;
   }

@@ -1,6 +1,7 @@
 /** Plays one trial to its end, and asks the judge about it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { siteOf } from "../../model/run/outbound.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
@@ -9,6 +10,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { situationOfFamily } from "../../model/run/trial-situation.ts";
 import { isInRedis } from "../../model/run/writes.ts";
 import { isExtra, placeOfWrong, RESPONSE } from "../../model/run/wrong-place.ts";
+import { redacted } from "../../model/target/secrets.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { identityOf } from "../trials/plans/identify-trial.ts";
@@ -18,6 +20,8 @@ import { sendRepeat } from "./ending/final-repeat.ts";
 import { playToTheEnd } from "./ending/play-end.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { hasKill } from "./findings.ts";
+import { learnLookup } from "./lookup-experiment.ts";
+import { callsAfterPauses } from "./paused-calls.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { takeSteps } from "./play-steps.ts";
 import { groupOf, type RouteSoFar } from "./recorded-group.ts";
@@ -47,8 +51,28 @@ export class TrialPlayer {
 
   /** Null: a point was not reached, or the play proves nothing. */
   async play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
+    const { plays } = this.route;
+    const played = await this.#play(plan, isSecond, options);
+    const [guess] = played?.play.guesses ?? [];
+    if (played === null || guess === undefined) return played;
+    const play = async (other: TrialPlan) => {
+      const one = await this.#play(other, false);
+      return one && { play: one.play, isRight: async () => !isWrong(await this.reviewInFull(one)) };
+    };
+    if (await learnLookup({ plays, plan, play }, guess)) return this.play(plan, isSecond, options);
+    const shown = (text: string): string => redacted(text, plays.tools.stage.secrets);
+    played.play.end.unknownCall = {
+      site: shown(siteOf(guess)),
+      line: shown(plays.target.noise.guesses.lineFor(guess)).replaceAll("[redacted]", "*"),
+    };
+    return { ...played, review: this.review(played.play) };
+  }
+
+  async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const { name, plays, facts, findings } = this.route;
+    const paused = callsAfterPauses(plan, (await plays.of([name])).points);
     const play = await plays.begin(plan, options);
+    if (paused.length > 0) play.end.callsAfterPause = paused;
     const trial = this.named(plan);
     play.end.identity = trial.identity;
     play.end.situation = this.situationOf(plan);
@@ -70,10 +94,10 @@ export class TrialPlayer {
     if (play.isDoubtful) return null;
     if (!isWrong(review)) this.watchUntilRestore(play);
     const mayBeOfStart = review.places.some((place) => plays.target.startWrites.hasUnknownWriteAt(place));
-    if (mayBeOfStart && (await plays.learnStartWrites())) return this.play(plan, isSecond, options);
+    if (mayBeOfStart && (await plays.learnStartWrites())) return this.#play(plan, isSecond, options);
     if (!play.hasMetRateLimit || this.#refusesWith429 || facts.repeat?.status === TOO_MANY_REQUESTS)
       return { play, review };
-    if (!options.restarts) return this.play(plan, isSecond, { restarts: true });
+    if (!options.restarts) return this.#play(plan, isSecond, { restarts: true });
     this.#refusesWith429 = play.open.length === 0;
     return this.#refusesWith429 ? { play, review } : null;
   }

@@ -1,9 +1,12 @@
 /** What the judge must know about a recorded request, beside its trials. */
+
 import { firstCallsIn } from "../../model/run/first-calls.ts";
+import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
+import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import { tablesIn } from "../play/checkpoint.ts";
 import type { RestorableTarget } from "../play/restorable-target.ts";
@@ -42,6 +45,12 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
       ? []
       : [[place, atMostOnce ? "lose" : "repeat"] as const];
   });
+  const keylessCalls = all
+    .flatMap((one) => one.changes)
+    .flatMap(({ kind, place }) => {
+      const mock = kind === "call" ? dependencies[routeAt(place).dependency] : undefined;
+      return mock && !mock.preset && !declaredKeyOf(mock) ? [[place, { atMostOnce: mock.atMostOnce }] as const] : [];
+    });
   const isUnread = (place: string) => readTables.size > 0 && !isPattern(place) && !readTables.has(baseNameOf(place));
   return {
     journey,
@@ -63,6 +72,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...(problem !== undefined && { notTested: problem }),
     unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
     faultMay: Object.fromEntries(faultMay),
+    keylessCalls: Object.fromEntries(keylessCalls),
   };
 }
 

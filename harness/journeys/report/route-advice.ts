@@ -2,7 +2,7 @@
 
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
-import { racingProviderKeys, unstableProviderKey } from "./repairs/calls.ts";
+import { blindRetry, unscopedProviderKey, racingProviderKeys, unstableProviderKey } from "./repairs/calls.ts";
 import { storedError, sweptClaim } from "./repairs/claims.ts";
 import { earlyEvent, lateEvent } from "./repairs/events.ts";
 import {
@@ -13,7 +13,7 @@ import {
   severalTransactions,
   swallowedError,
 } from "./repairs/faults.ts";
-import { deletedKey, endlessLock, keyAfterWork, keyBeforeWork, keyInRedis, usedKey } from "./repairs/keys.ts";
+import { deletedKey, keyOfCredential, endlessLock, keyAfterWork, keyBeforeWork, keyInRedis, usedKey } from "./repairs/keys.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
 import { ignoredGuard, keysInMemory, recognisedRepeat, unguardedRepeat, unrecordedRequest } from "./repairs/repeats.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
@@ -22,13 +22,14 @@ type Rule = (seen: Seen) => Repair | undefined;
 
 /** The first rule that applies decides. */
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
-  repeat: [deletedKey, recognisedRepeat, ignoredGuard, keysInMemory, unrecordedRequest, unguardedRepeat],
+  repeat: [keyOfCredential, deletedKey, recognisedRepeat, ignoredGuard, keysInMemory, unrecordedRequest, unguardedRepeat],
   race: [deletedKey, racingProviderKeys, expiredLease, releasedLock, readBesideWrite, unlockedRead, ignoredGuard],
   order: [earlyEvent, lateEvent],
   fault: [
     doubleTakeover,
     unstableProviderKey,
     deletedKey,
+    blindRetry,
     repeatedByErrorPath,
     storedError,
     endlessLock,
@@ -41,7 +42,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     severalTransactions,
     secondDatabase,
   ],
-  "other-request": [usedKey, deletedKey],
+  "other-request": [unscopedProviderKey, usedKey, deletedKey],
 };
 
 /** After such a trial, one more repeat has done the harm. So the record of the key is at fault. */

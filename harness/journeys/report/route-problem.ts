@@ -37,6 +37,7 @@ const OF_SECOND_CALLS = [
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
   if (kind === "not-refused") return ofUsedKey(outcome);
+  if (kind === "shared-provider-key") return "the provider acted only for the first of two users who sent the same key";
   const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";
   return `${whatHappened(outcome)} ${occasionOf(outcome)}${repeat}${worst ? ` (${figuresOf(outcome, worst)})` : ""}`;
 }

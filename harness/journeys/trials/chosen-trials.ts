@@ -1,13 +1,15 @@
 /** Plays the trials of a recipe. Its requests are found by their names, because each recording has other ids. */
+
 import { Failure } from "../../core/fail.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
+import { prepareKeyTrials } from "./key-trials.ts";
 import { tryAll } from "./own-trials.ts";
 import { siblingsOf } from "./requests/siblings.ts";
-import { aimedAt, asOtherUsers, withOtherFields, withUsedKeys } from "./requests/variants.ts";
+import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 import type { JourneyRun } from "./schedule/journey-run.ts";
 import { cureByRestarts } from "./schedule/restart-cure.ts";
 import { prepareSeries } from "./series.ts";
@@ -46,7 +48,6 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
     ...all.flatMap((other) => aimedAt(request, other) ?? []),
     (await siblingsOf(route))?.(1) ?? request,
     ...asOtherUsers(request, all),
-    ...(request.key ? [...withOtherFields(request), ...withUsedKeys(request, all)] : []),
   ];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
     const found = some.find((one) => one.name === name);
@@ -55,6 +56,8 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
   };
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;
+    if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
+      await prepareKeyTrials(route, steps.flatMap(membersIn));
     if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
     else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
     for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));

@@ -38,3 +38,9 @@ export function isEntrance(request: JourneyRequest, all: readonly JourneyRequest
   const isFirst = request === writers[0] && writers.length > 1;
   return !request.onceBy && (isFirst || (!hasCredentials(request) && writers.some(hasCredentials)));
 }
+
+/** The contract lets such a request get the first response. */
+export function isShared({ contract }: JourneyRoute, dimension: "caller" | "endpoint" | "query"): boolean {
+  const promised = contract?.scope[dimension];
+  return Array.isArray(promised) && promised.includes("shared");
+}

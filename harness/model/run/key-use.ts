@@ -30,3 +30,10 @@ export function keyUseIn(
 export function plainRequests(words: string): string {
   return words.replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user");
 }
+
+/** The end of the name of a request that its user sends with another token, session, or API key. */
+export const SECOND_CREDENTIAL = "with a second credential";
+
+export function hasSecondCredential({ sent }: Pick<RelatedTrial, "sent">): boolean {
+  return sent.some((member) => member.endsWith(SECOND_CREDENTIAL));
+}

@@ -1,6 +1,7 @@
 /** The calls of a target to its dependencies, as a history keeps them: without their payloads. */
-
+import { flowOf } from "../../core/yaml-flow.ts";
 import type { Micros } from "../target/operation.ts";
+import { type FixedResponse, withoutDefaults } from "../target/target-dependencies.ts";
 import type { CallResult } from "./account.ts";
 import { TOTAL_DIGITS } from "./tolerances.ts";
 
@@ -263,7 +264,13 @@ export function keyLines(dependency: string): { readonly honoured: string; reado
 /** The line that lets an undeclared call through. */
 export function routeLine({ dependency, route, parameter }: Route & Pick<OutboundCall, "parameter">): string {
   if (parameter !== undefined) return dependencyLine(dependency, `ignoredParameters: [${JSON.stringify(parameter)}]`);
-  return dependencyLine(dependency, `respond: { ${JSON.stringify(route)}: { status: 200, body: {} } }`);
+  return responseLine({ dependency, route }, { status: 200, headers: {}, body: {} });
+}
+
+/** It may be pasted at the end of the target file. */
+export function responseLine({ dependency, route }: Route, response: FixedResponse): string {
+  const key = `dependencies.${dependency}.respond.${route.replaceAll("[redacted]", "*")}`;
+  return `${/[^\w ./*-]/.test(key) ? JSON.stringify(key) : key}: ${flowOf(withoutDefaults(response))}`;
 }
 
 export function unmodelledText(call: Route, parameter: string): string {

@@ -90,6 +90,8 @@ export interface RouteFacts {
   readonly firstCalls?: readonly string[];
   /** The routes of dependencies without keys, and whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
+  /** The routes of dependencies with neither `key` nor a preset, with `atMostOnce` of the file. Left out by older histories. */
+  readonly keylessCalls?: Readonly<Record<string, { readonly atMostOnce?: boolean | undefined }>>;
 }
 
 export function repeatOf({ repeat }: Pick<RouteFacts, "repeat">): RouteFacts["repeat"] {
@@ -129,6 +131,12 @@ export interface TrialEnd {
   readonly beforeRepeat?: readonly StateChange[];
   /** Its leases and locks expired while their owner was held. */
   readonly hasExpired?: true;
+  /** The site of each call that the paused owner of a lease had yet to make. */
+  readonly callsAfterPause?: readonly string[];
+  /** The site of each call that came again with a key which the target file does not declare. It counts as no effect. */
+  readonly mergedCalls?: readonly string[];
+  /** A mock could only guess the response to this call, so the trial proves nothing. `line` describes it in the target file. */
+  readonly unknownCall?: { readonly site: string; readonly line: string };
   /** As in its plan. */
   readonly expects?: readonly (readonly string[])[];
   /** Its fault or its hold came in the work after the response. */

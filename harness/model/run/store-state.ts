@@ -30,6 +30,15 @@ export interface Doubt {
   readonly text: string;
 }
 
+/** A mock has refused a call that the target file does not describe, or has guessed the response to a lookup. */
+export interface GuessedReply {
+  readonly route: string;
+  /** Only for a lookup: the routes that have created the objects which it names. */
+  readonly found?: readonly string[];
+  /** The body that the target file or an OpenAPI document gives it. */
+  readonly body?: unknown;
+}
+
 export interface StoreState {
   /** By the names that reports and `tables.ignore` use. A table that is left out has no rows. */
   readonly tables: ReadonlyMap<string, TableState>;
@@ -43,6 +52,9 @@ export interface StoreState {
   readonly agedMs?: number;
   /** Since the start of the recording, in their order. */
   readonly doubts?: readonly Doubt[];
+  readonly guesses?: readonly (GuessedReply & { readonly dependency: string })[];
+  /** The site of each call that took no effect only because of a key which the target file does not declare. */
+  readonly mergedCalls?: readonly string[];
   /** What else the store needs to come back to this state. It is not compared. */
   readonly hidden?: unknown;
 }

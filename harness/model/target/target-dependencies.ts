@@ -14,10 +14,21 @@ const FORWARD = "a URL such as http://127.0.0.1:4010 or http://127.0.0.1:${share
 /** What `init` writes as the body of a response that it does not know. */
 export const GUESSED_BODY = { id: "${id}" };
 
-const response = z.strictObject({
+const reply = z.strictObject({
   status: status.default(200).describe("The status of the response"),
   headers: headers.default({}).describe("Its headers"),
   body: json.optional().describe("JSON, or the whole body as text. ${id} becomes a new id for each effect"),
+});
+
+const response = reply.extend({
+  finds: route
+    .optional()
+    .describe(
+      "Makes the route a lookup of the objects that this other route has created, such as `POST /charges`. The list in `body`, or else its object, gets those that the call names",
+    ),
+  notFound: reply
+    .optional()
+    .describe("With `finds`: the response if no object fits. Default: the empty list, or else 404"),
 });
 
 const keyPlace = z
@@ -97,7 +108,7 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "For a dependency without `key` and `preset`. `true`: it executes every call, even one with a used `Idempotency-Key`. Without it, the run asks if the service repeats a call with the same key",
+      "For a dependency without `preset`. `true`: it executes every call, even one with a used key. It wins over `key`. With neither, the run asks if the service repeats a call with the same key",
     ),
   host: text(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "a host name such as api.stripe.com, without scheme or port")
     .optional()
@@ -184,3 +195,28 @@ export type DependencyFile = z.output<typeof dependency> & { readonly documented
 export type Webhook = z.output<typeof webhook>;
 export type KeyPlace = z.output<typeof keyPlace>;
 export type PresetId = (typeof PRESET_IDS)[number];
+
+export interface FixedReply extends Omit<z.output<typeof reply>, "body"> {
+  readonly body?: unknown;
+}
+
+export interface FixedResponse extends FixedReply {
+  readonly finds?: string | undefined;
+  readonly notFound?: FixedReply | undefined;
+}
+
+/** Where the file says that its calls have a key which counts. */
+export function declaredKeyOf({ key, ignoresKeys, preset }: DependencyFile): KeyPlace | undefined {
+  return ignoresKeys && preset === undefined ? undefined : key;
+}
+
+/** As a user would write it. */
+export function withoutDefaults({ finds, status, headers, body, notFound }: FixedResponse): object {
+  return {
+    finds,
+    ...(status !== 200 && { status }),
+    ...(Object.keys(headers).length > 0 && { headers }),
+    body,
+    notFound: notFound && withoutDefaults(notFound),
+  };
+}

@@ -208,6 +208,8 @@ export interface Target {
   readonly routesInCode?: readonly string[];
   /** For journeys: reads the code of the service. */
   readonly sources?: () => readonly SourceText[];
+  /** The same with code in any language, schemas, and OpenAPI documents. */
+  readonly texts?: () => readonly SourceText[];
   /** The snapshots of its journeys are written after this run. */
   readonly updatesSnapshots?: true;
   /** The rows of `data`. `file` has the values of the first. */

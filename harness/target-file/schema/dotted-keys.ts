@@ -5,6 +5,8 @@ export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "depen
 const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
 /** The answer for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
 export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
+/** The response to one call, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
+const RESPONSE_KEY = /^dependencies\.(\w+)\.respond\.([A-Z]+ .+)$/;
 
 /** The line wins over the same key in the nested form. Only keys at the top are read in this way. */
 export function withDottedKeys(input: unknown): unknown {
@@ -15,10 +17,12 @@ export function withDottedKeys(input: unknown): unknown {
 }
 
 export function isDottedKey(key: string): boolean {
-  return DOTTED.test(key) || ROUTE_KEY.test(key);
+  return DOTTED.test(key) || ROUTE_KEY.test(key) || RESPONSE_KEY.test(key);
 }
 
 function pathOf(key: string): readonly string[] {
+  const [, dependency, call] = RESPONSE_KEY.exec(key) ?? [];
+  if (dependency && call) return ["dependencies", dependency, "respond", call];
   const [, journey, route] = ROUTE_KEY.exec(key) ?? [];
   return journey && route ? ["journeys", journey, "routes", route] : key.split(".");
 }
@@ -29,6 +33,10 @@ function withValue(map: unknown, [name, ...rest]: readonly string[], value: unkn
   // A question names only its own route, so its line adds to the earlier answers.
   const earlier = name === "safe" && known[name];
   if (Array.isArray(earlier) && Array.isArray(value)) return { ...known, [name]: [...earlier, ...value] };
+  // The first route that matches a call counts, so the line comes before a `POST /*`.
+  const [call] = rest;
+  if (name === "respond" && call !== undefined && isMap(known[name]))
+    return { ...known, respond: withValue({ [call]: value, ...known[name] }, rest, value) };
   return { ...known, [name]: withValue(known[name], rest, value) };
 }
 

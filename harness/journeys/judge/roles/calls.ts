@@ -12,6 +12,7 @@ import { amountOfCall, hasClearQuantity } from "./quantities.ts";
 const CHECK = /(verify|verification|validate|validation|introspect|assessment|lookup|token|userinfo)s?(\.\w+)?\/?$/i;
 const NOTICE = /\/(error|exception|envelope|alert|log|metric|trace|track)s?(\.\w+)?\/?$/i;
 const MONEY = /charge|payment|capture|refund|payout|transfer|withdraw/i;
+const MESSAGE = /mail|sms|message|notif|receipt|event|hook/i;
 const RECIPIENT = /^(body\/)?(.*\/)?(to|recipients?|phone(_?number)?|chat_?id)(\/|$)/i;
 
 /** Why the extra call may be no effect. Undefined: nothing suggests that. */
@@ -34,6 +35,17 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
   return mayBeCheck && isOfRepeat && firstCallsOf(group).includes(change.place)
     ? "the call comes before the request reads its data, so it may be a verification"
     : undefined;
+}
+
+/** `moved`: it has an amount, and a currency or the path of a payment. `named`: it has only the amount or only the path. */
+export function moneyIn(group: RouteGroup, difference: StateDifference): "moved" | "named" | undefined {
+  const { change } = difference;
+  const { route } = routeAt(change.place);
+  const hasAmount = amountOfCall(change) !== undefined || hasClearQuantity(group, difference);
+  const hasCurrency = Object.keys(change.cells).some((field) => /currency|ccy/i.test(field));
+  const isMessage = MESSAGE.test(route) || NOTICE.test(route);
+  const isPayment = !isMessage && (MONEY.test(route) || /debit|disburse|\/pay$/i.test(route) || hasCurrency);
+  return hasAmount && isPayment ? "moved" : hasAmount || isPayment ? "named" : undefined;
 }
 
 /** A request that succeeds makes such a call, to the same recipient. */

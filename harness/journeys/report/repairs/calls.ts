@@ -33,3 +33,34 @@ export function racingProviderKeys(seen: Seen): Repair | undefined {
   const advice = isOwn && wrong.every(({ change }) => change.kind === "call") ? unstableProviderKey(seen) : undefined;
   return advice?.about?.type === "call" && advice.about.key ? advice : undefined;
 }
+
+export function unscopedProviderKey({ violation, deeds }: Seen): Repair | undefined {
+  if (violation.kind !== "shared-provider-key") return undefined;
+  return {
+    id: "provider-key-per-operation",
+    about: deeds.findLast(isCall)?.step,
+    title: "make the provider key from the user and the key",
+    text: "All of your users share one account at the provider. So put the id of the user into each key and reference that you send there.",
+    facts: [
+      "With a key of their own, the second user causes an effect at the provider. With the first user's key, they cause none.",
+    ],
+  };
+}
+
+/** No key helps at a provider that ignores it. */
+export function blindRetry({ deeds, wrong, group }: Seen): Repair | undefined {
+  const place = wrong.find(({ change, side }) => change.kind === "call" && side === "extra")?.change.place ?? "";
+  const { keylessCalls = {}, faultMay } = group.restored;
+  const calls = deeds.filter(isCall);
+  const [first, second] = calls.filter((one) => isLasting(one) && isAt(one, [place]));
+  if (!(place in keylessCalls && place in faultMay) || first === undefined || second === undefined) return undefined;
+  if (calls.slice(calls.indexOf(first), calls.indexOf(second)).some(({ step }) => step.result === "read"))
+    return undefined;
+  return {
+    id: "ask-the-provider",
+    about: second.step,
+    title: "ask the provider about the first call before you call again",
+    text: "Commit a reference before the call, and keep it after a timeout. Let each retry look that reference up at the provider.",
+    facts: [`${place} took effect twice, with no lookup between the two calls.`],
+  };
+}

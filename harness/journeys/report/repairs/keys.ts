@@ -1,4 +1,5 @@
 /** Repairs for how a service stores and finds its keys. */
+import { hasSecondCredential } from "../../../model/run/key-use.ts";
 import {
   isChange,
   isLasting,
@@ -39,6 +40,17 @@ export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
     text: `Store and look up each key together with ${scope}. In SQL, put that into the unique index too.`,
     facts: [`After ${quoted(lookup)}, the request gets a success and has no effect.`],
     notes: [note(lookup.step, () => "this finds the key of the other request")],
+  };
+}
+
+export function keyOfCredential({ trial, last }: Seen): Repair | undefined {
+  if (!hasSecondCredential(trial)) return undefined;
+  return {
+    id: SCOPES.user[0],
+    about: last.find(({ step }) => step.hasKey)?.step,
+    title: "store each key with the id of its user, and not with the credential",
+    text: "A client may renew its token or its session between two tries.",
+    facts: ["A repeat with the same credential is safe. With a second credential of that user, it runs again."],
   };
 }
 

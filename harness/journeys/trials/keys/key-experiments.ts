@@ -12,11 +12,11 @@ import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
-import { join } from "../journey-route.ts";
-import { effectAlone } from "../key-trials.ts";
 import { handlerOf } from "../own-trials.ts";
 import type { HeardPoint } from "../plans/route-plans.ts";
-import { asOtherUsers, copyOf, withOtherFields } from "../requests/variants.ts";
+import { effectAlone } from "../requests/lone-effect.ts";
+import { otherFieldsOf } from "../requests/other-fields.ts";
+import { asOtherUsers, copyOf } from "../requests/variants.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
 /** Each costs a play. */
@@ -33,7 +33,7 @@ export function replays(route: KeyedRoute): Promise<boolean> {
 
 /** The requests with one other value that are valid, and have another effect. */
 export async function otherPayloads(route: KeyedRoute, most: number): Promise<readonly FixedRequest[]> {
-  return withOtherEffect(route, withOtherFields(route.request), most);
+  return (await otherFieldsOf(route)).requests.slice(0, most);
 }
 
 /** Values that a careless fingerprint takes for the recorded ones, although the route refuses them or acts otherwise. */
@@ -43,10 +43,7 @@ export async function similarPayloads(route: KeyedRoute): Promise<readonly Sent[
   for (const [field, name] of [[fields.find(isNumber), "fraction"] as const, [fields.find(isText), "case"] as const]) {
     if (field === undefined) continue;
     const request = field.set(variedValue(field.value, name));
-    const effect = await effectAlone(
-      route,
-      join(route, copyOf(route.request, `with a similar ${field.name}`, request)),
-    );
+    const effect = await effectAlone(route, copyOf(route.request, `with a similar ${field.name}`, request));
     if (effect === "other") found.push({ request, payload: { kind: "changed", field: `/${field.name}` } });
     else if (effect === "refused") found.push({ request, payload: { kind: "invalid" } });
   }
@@ -85,8 +82,8 @@ export function invalidPayload(route: KeyedRoute): Promise<HttpRequest | undefin
 export async function otherUser(route: KeyedRoute): Promise<FixedRequest | string> {
   const others = asOtherUsers(route.request, route.all);
   if (others.length === 0) return "the test has one user";
-  const [found] = await withOtherEffect(route, others, 1);
-  return found ?? "no other user of the test may send this request, or that changes nothing of its effect";
+  for (const other of others) if ((await effectAlone(route, other)) === "other") return other;
+  return "no other user of the test may send this request, or that changes nothing of its effect";
 }
 
 /** Does the route execute a second request right after the first? */
@@ -128,13 +125,6 @@ export async function mayCallFirst(run: RouteRun, { kind }: HandlerPoint): Promi
   const isUnheard =
     trial.end.changes.some((one) => one.kind === "call") && points.every(({ at }) => at.kind !== "call");
   return kind === "call" || isUnheard;
-}
-
-async function withOtherEffect(route: KeyedRoute, all: readonly FixedRequest[], most: number) {
-  const found: FixedRequest[] = [];
-  for (const one of all)
-    if (found.length < most && (await effectAlone(route, join(route, one))) === "other") found.push(one);
-  return found;
 }
 
 function alone(route: KeyedRoute, sent: Sent) {

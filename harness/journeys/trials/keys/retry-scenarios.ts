@@ -1,12 +1,12 @@
 /** The same request comes again with its key: after the response, meanwhile, and after an error. */
 import { parseJson } from "../../../core/json.ts";
-import { inLayout } from "../../../core/payload-text.ts";
+import { inLayout, withDecimalPoint } from "../../../core/payload-text.ts";
 import type { Seen } from "../../../model/run/key-checks.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { internalHeader } from "../../../runner/sending/attempt-headers.ts";
 import { bodyTextOf, changed, headersOf } from "../../record/exact-request.ts";
 import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
-import { type KeyedRoute, playWithKey, type Sent } from "./key-play.ts";
+import { type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { gotAll, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 
 /** A hold before the claim of the key shows nothing, so the next point is tried. */
@@ -36,17 +36,26 @@ export const inFlight: KeyScenario = {
 export const otherSpelling: KeyScenario = {
   id: "equal-spellings",
   exercises: "equal-requests-replay",
+  isAlwaysShown: true,
   isPromised: ({ fingerprint }) => fingerprint === "canonical",
   async play(route) {
     const { request } = route.request;
     const text = bodyTextOf(request);
     if (!(parseJson(text) instanceof Object)) return { notChecked: "the request has no JSON body" };
     const body = Buffer.from(inLayout(text, { isReversed: true, indent: "  " }));
-    return retried(route, {}, [
-      { request: changed(request, { body }), payload: { kind: "spelling", name: "reordered" } },
-    ]);
+    const payload = { kind: "spelling", name: "reordered" } as const;
+    const reordered = await retried(route, {}, [{ request: changed(request, { body }), payload }]);
+    const decimal = withDecimalPoint(text);
+    if (decimal === undefined) return { got: `reordered: ${shortly(reordered)}` };
+    // A typed language may refuse 10.0 as invalid, so no contract judges it.
+    const other = await retried(unjudged(route), {}, [{ request: changed(request, { body: Buffer.from(decimal) }) }]);
+    return { got: `reordered: ${shortly(reordered)}; 10.0 for 10: ${shortly(other)}` };
   },
 };
+
+function shortly(seen: Seen): string {
+  return "got" in seen ? seen.got.replace("the first response", "replay") : seen.notChecked;
+}
 
 export const longResponse: KeyScenario = {
   id: "long-answers",

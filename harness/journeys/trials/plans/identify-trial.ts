@@ -1,6 +1,6 @@
 /** The name by which known failures tell a trial from the others. Unlike the words of a plan, these names never change. */
 
-import { type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
+import { hasSecondCredential, type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
 import type { RouteFacts } from "../../../model/run/route-facts.ts";
 import { raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
@@ -30,6 +30,7 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
   }
   if (step?.do === "overtake" && step.pauseMs !== undefined)
     return { family: "lease", name: `an expired lease before ${pointName(step.at)}`, ...nthOf(step.at) };
+  if (hasSecondCredential({ sent })) return { family: "late-repeat", name: "a repeat with a second credential" };
   if (kind === "order") return { family: "order", name: `coming after ${partner ?? restored.route}` };
   if (kind === "early") return { family: "order", name: `an early ${partner ?? restored.route}` };
   if (isRaceForLimit(plan))

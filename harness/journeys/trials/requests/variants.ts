@@ -1,4 +1,4 @@
-/** Copies of a recorded request with one thing changed: a field, its user, its key, or its object. */
+/** Copies of a recorded request with one thing changed: its user, its key, or its object. */
 
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
@@ -6,28 +6,15 @@ import { isSecretHeader } from "../../../model/target/secret-names.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { changedRows } from "../../play/checkpoint.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { bodyFieldsOf } from "../../record/body-fields.ts";
 import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { nudged } from "./other-values.ts";
 
-const FIELDS_MAX = 24;
 const USERS_MAX = 2;
-const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZG";
 
 export interface OfOtherUser extends FixedRequest {
   /** The request whose credentials it has. */
   readonly donor: JourneyRequest;
-}
-
-/** The same key with another value, for each field of the body. */
-export function withOtherFields(one: JourneyRequest): readonly FixedRequest[] {
-  return bodyFieldsOf(one.request)
-    .filter(({ value }) => String(value) !== one.key)
-    .slice(0, FIELDS_MAX)
-    .map(({ name, value, set }) => ({
-      ...copyOf(one, `with another ${name}`, set(otherValue(value))),
-      otherField: name,
-    }));
 }
 
 /** The same request and key, with the credentials of another request. */
@@ -38,10 +25,15 @@ export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]
   return [...others]
     .filter(([text, other]) => text !== String(own) && names(credentialsOf(other)) === names(own))
     .slice(-USERS_MAX)
-    .map(([, other]) => {
-      const headers = [...headersOf(one.request).filter(([name]) => !isCredential(name)), ...credentialsOf(other)];
-      return { ...copyOf(one, `as the user of ${other.name}`, changed(one.request, { headers })), donor: other };
-    });
+    .map(([, donor]) => ({
+      ...copyOf(one, `as the user of ${donor.name}`, withCredentialsOf(donor, one.request)),
+      donor,
+    }));
+}
+
+export function withCredentialsOf(user: JourneyRequest, request: HttpRequest): HttpRequest {
+  const headers = [...headersOf(request).filter(([name]) => !isCredential(name)), ...credentialsOf(user)];
+  return changed(request, { headers });
 }
 
 /** With the key that an earlier request to another URL or of another user has used. */
@@ -96,7 +88,7 @@ function namedRows({ request, before, settled }: JourneyRequest): readonly { pla
   );
 }
 
-function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
+export function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
   return { ...copyOf(one, words, withReplaced(one.request, one.key ?? "", key)), key };
 }
 
@@ -110,19 +102,10 @@ export function copyOf(
   return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key };
 }
 
-function credentialsOf({ request }: JourneyRequest) {
+export function credentialsOf({ request }: JourneyRequest) {
   return headersOf(request).filter(([name]) => isCredential(name));
 }
 
 function isCredential(header: string): boolean {
   return isSecretHeader(header) || /^x-.*(tenant|user|account|org|customer|merchant)/i.test(header);
-}
-
-function otherValue(value: unknown): unknown {
-  return typeof value === "number" ? value + 1 : typeof value === "boolean" ? !value : nudged(String(value));
-}
-
-/** The last letter or digit becomes the next of its kind, so that the text keeps its form. */
-function nudged(text: string): string {
-  return text.replace(/[a-z\d](?=[^a-z\d]*$)/i, (last) => NEXT.charAt(NEXT.indexOf(last) + 1));
 }

@@ -135,6 +135,7 @@ export class JourneyRun {
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const all = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     this.#noteGaps(recorded, all);
+    for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(`${counted(all.length, "request")} recorded. Clean plays show which of them write`);
     return all;
   }

@@ -6,7 +6,9 @@ import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { tablesIn } from "../../play/checkpoint.ts";
+import { guessesBetween } from "../../play/guessed-replies.ts";
 import { trialsApart } from "../../play/recorded-group.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { gapInWords, PHASES } from "../phases.ts";
@@ -16,7 +18,7 @@ import type { JourneyRun } from "./journey-run.ts";
 export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RouteGroup {
   const { run, all } = route;
   const key = journey.agenda.keyChecks.of(route);
-  const { secrets, running, target } = journey.tools.stage;
+  const { secrets, target } = journey.tools.stage;
   const group = run.record();
   const { notTested: problem, answer } = group.restored;
   const isIncurable = problem !== undefined && journey.agenda.incurable.has(run.name);
@@ -25,9 +27,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may cure this: ");
   const notTested = reasons || undefined;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
-  const undeclared = (running.dependencies?.log.calls ?? [])
-    .filter((call) => call.result === "undeclared" && !listedCalls.has(call))
-    .map((call) => `the mock refused ${siteOf(call)}: add \`${routeLine(call)}\``);
+  const undeclared = refusedCallsOf(journey, route);
   const tested = [...journey.routes.values()].map(({ request }) => request.route);
   const doubts = journey.target.noise.doubts.of(group.restored.route, tested);
   const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared, ...doubts]);
@@ -61,6 +61,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     omitted: [
       ...group.omitted,
       ...timed,
+      ...journey.target.noise.guesses.notes.map((one) => redacted(one, secrets)),
       ...journey.omitted,
       ...(journey.gaps?.notesOn(group.restored.route) ?? []),
       ...journey.target.uncompared,
@@ -107,4 +108,24 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
     omitted: [...new Set([...own.omitted, ...other.omitted])],
     obstacles: [...new Set([...own.obstacles, ...other.obstacles])],
   };
+}
+
+/** The calls of the recording that a mock has refused. A trial that makes another such call asks in its own cell. */
+function refusedCallsOf({ tools, target, routes }: JourneyRun, { request, all }: JourneyRoute): readonly string[] {
+  const { running, secrets } = tools.stage;
+  const { guesses } = target.noise;
+  const calls = (running.dependencies?.log.calls ?? []).filter(
+    (one) => one.result === "undeclared" && !listedCalls.has(one),
+  );
+  return [...new Map(calls.map((call) => [siteOf(call), call]))].flatMap(([site, call]) => {
+    const { parameter } = call.made;
+    if (parameter !== undefined) return `the mock refused ${site}: add \`${routeLine({ ...call, parameter })}\``;
+    const makesIt = ({ before, after }: JourneyRequest): boolean =>
+      guessesBetween(before, after).some((one) => redacted(siteOf(one), secrets) === site);
+    // A request whose only effect was refused has no row, so all routes stand for it.
+    const hasRow = ({ route }: JourneyRequest): boolean =>
+      [...routes.values()].some((one) => one.request.route === route);
+    const isOwn = all.some((one) => makesIt(one) && (one.route === request.route || !hasRow(one)));
+    return isOwn && !guesses.learned.has(site) ? `the mock refused ${site}: add \`${guesses.lineFor(call)}\`` : [];
+  });
 }

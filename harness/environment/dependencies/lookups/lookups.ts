@@ -1,0 +1,125 @@
+/**
+ * Lets a mock answer "did my charge go through?" from the calls that it has executed.
+ *
+ * A route with `finds` says how. In a journey, a read without `finds` gets the objects too. Its shape is then a guess,
+ * which the mock reports, so that a trial never blames the service for it.
+ */
+import { isDeepStrictEqual } from "node:util";
+import { parseJson, pointerTo, valueAt } from "../../../core/json.ts";
+import type { GuessedReply } from "../../../model/run/store-state.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import { type DependencyFile, type FixedResponse, GUESSED_BODY } from "../../../model/target/target-dependencies.ts";
+import { covers, fixedReply, isRead, responseTo, routeOf } from "../declared-routes.ts";
+import type { Executed, Handler } from "../preset.ts";
+import { bodyWith, listIn } from "./found-body.ts";
+import { type MadeObject, MadeObjects, type ReadCall } from "./made-objects.ts";
+import { termsOf } from "./search-terms.ts";
+
+const ASKS = /(^|_)(search|query|lookup|find|status|[ei]nquir[ey]|retrieve|list|get|check)(_|$)/;
+/** These words of a path name no kind of object. */
+const NO_NOUN = /^(api|v\d\w*|create|new|initiali[sz]e|verify|by(_.*)?|ref(erence)?|)$/;
+const NOT_FOUND = { status: 404, headers: {}, body: { error: "not found" } };
+
+export class Lookups {
+  readonly objects = new MadeObjects();
+  /** By route: the responses that an experiment tries or has found. They win over the file. */
+  readonly learned = new Map<string, FixedResponse>();
+  /** Set while checkpoints are taken. */
+  onGuess: ((guess: GuessedReply) => void) | undefined;
+  readonly #file: DependencyFile;
+  readonly #hasFinds: boolean;
+  /** The kinds of objects that calls have created in any play. */
+  readonly #nouns = new Set<string>();
+
+  constructor(file: DependencyFile) {
+    this.#file = file;
+    this.#hasFinds = Object.values(file.respond ?? {}).some(({ finds }) => finds !== undefined);
+  }
+
+  /** The handler with the mock's memory. Null: the mock refuses the call. */
+  over(handler: Handler | null, call: ReadCall): Handler | null {
+    if (!this.#hasFinds && this.onGuess === undefined) return handler;
+    const route = handler?.route ?? routeOf(call.request);
+    const [pattern = "", declared] = responseTo(this.#file, call.request) ?? [];
+    const response = this.learned.get(route) ?? declared;
+    const isAligned = pattern.split("/").length === route.split("/").length && !/^\w+ \/\*$/.test(pattern);
+    const find = () => this.objects.find(termsOf(isAligned ? pattern : route, call.request, call.fields));
+    if (response?.finds !== undefined) return { route, noun: null, execute: () => answered(response, find()) };
+    const isOfOthers = handler?.isForwarded || (this.#file.preset !== undefined && declared === undefined);
+    if (handler !== null && isOfOthers) return handler;
+    const isGuess = handler === null || isDeepStrictEqual(declared?.body, GUESSED_BODY);
+    const mayAsk = handler === null || handler.noun === null || (isGuess && pattern === "POST /*");
+    const isLookup = isRead(call.request, call.text) || (mayAsk && ASKS.test(wordsOf(route).at(-1) ?? ""));
+    if (isLookup && this.onGuess && !isOfOthers) return this.#guessing(handler, { route, declared, isGuess, find });
+    if (handler === null) this.onGuess?.({ route });
+    return handler?.noun ? afterwards(handler, (executed) => this.#remember(route, call, executed)) : handler;
+  }
+
+  #remember(route: string, call: ReadCall, executed: Executed): Executed {
+    this.#nouns.add(nounOf(route));
+    if (executed.result === "executed") this.objects.note(route, call, executed);
+    return executed;
+  }
+
+  #guessing(handler: Handler | null, { route, declared, isGuess, find }: OpenLookup): Handler | null {
+    const isOwn = (one: MadeObject): boolean => nounOf(one.route) === nounOf(route);
+    const tell = (body?: unknown): void =>
+      this.onGuess?.({ route, found: [...new Set(find().map((one) => one.route))].sort(), body });
+    if (handler === null) {
+      const own = route.includes("*") ? find().filter(isOwn) : [];
+      tell();
+      const execute = () => answered({ status: 200, headers: {} }, own);
+      return own.length === 0 ? null : { route, noun: null, execute };
+    }
+    return afterwards(handler, (executed) => {
+      const body = declared ? declared.body : parseJson(String(executed.reply.body));
+      const [list, own] = [listIn(body), find().filter(isOwn)];
+      const isEmpty = list !== undefined && isDeepStrictEqual(valueAt(body, list.map(pointerTo).join("")), []);
+      // The items of a list in the file are seed data.
+      if (declared && list && !isEmpty) return executed;
+      const saysNone = isEmpty || executed.result !== "executed";
+      const isAboutMade = this.#nouns.has(nounOf(route));
+      const mayBeWrong = saysNone ? (isAboutMade ? own : find()).length > 0 : isGuess || isAboutMade;
+      if (mayBeWrong) tell(executed.result === "executed" ? body : undefined);
+      const canHoldObjects = executed.result === "executed" && (list !== undefined || /[*{]/.test(route));
+      return own.length > 0 && canHoldObjects
+        ? answered({ status: 200, headers: {}, ...declared, body }, own)
+        : executed;
+    });
+  }
+}
+
+interface OpenLookup {
+  readonly route: string;
+  readonly declared: FixedResponse | undefined;
+  /** The file has no response for it, or only the one that `init` has guessed. */
+  readonly isGuess: boolean;
+  find(): readonly MadeObject[];
+}
+
+function answered(response: FixedResponse, all: readonly MadeObject[]): Executed {
+  const { finds, body = {}, notFound = listIn(body) ? undefined : NOT_FOUND } = response;
+  const found = all.filter(({ route }) => finds === undefined || covers(finds, route));
+  const chosen = found.length === 0 && notFound ? notFound : { ...response, body: bodyWith(body, found) };
+  return fixedReply(chosen, found[0]?.id ?? "");
+}
+
+function afterwards(handler: Handler, change: (executed: Executed) => Executed): Handler {
+  return {
+    ...handler,
+    execute(lookup) {
+      const executed = handler.execute(lookup);
+      return executed instanceof Promise ? executed.then(change) : change(executed);
+    },
+  };
+}
+
+/** `charge` for `POST /v1/charges` and for `GET /v1/charges/search`. */
+function nounOf(route: string): string {
+  return (wordsOf(route).findLast((word) => !NO_NOUN.test(word) && !ASKS.test(word)) ?? "").replace(/s$/, "");
+}
+
+function wordsOf(route: string): readonly string[] {
+  const parts = route.split(/[/:.]/).slice(1);
+  return parts.filter((part) => !/[*{]|^(json)?$/.test(part)).map((part) => snakeCased(part).replaceAll("-", "_"));
+}

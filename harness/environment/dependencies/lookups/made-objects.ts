@@ -1,0 +1,122 @@
+/** The objects that calls have created at a mock. Each has the fields of its call and of its response. */
+import { isMap, parseJson, stepsOf } from "../../../core/json.ts";
+import { bodyFields, type Fields, fieldText } from "../../../model/client/request-fields.ts";
+import type { Incoming } from "../../processor/processor-server.ts";
+import { SavedMap } from "../../processor/saved-map.ts";
+import type { Executed, Restore } from "../preset.ts";
+import { filtersIn, fits, isRequired, type Term, termsIn, termsOf } from "./search-terms.ts";
+
+type Members = Readonly<Record<string, unknown>>;
+
+export interface ReadCall {
+  readonly request: Incoming;
+  /** Its body. */
+  readonly text: string;
+  readonly fields: Fields;
+  /** Its provider key, declared or not. */
+  readonly key: string | null;
+}
+
+export interface MadeObject {
+  /** Of the call that created it. */
+  readonly route: string;
+  readonly id: string;
+  readonly sent: Members;
+  readonly responded: Members;
+  readonly terms: readonly Term[];
+  /** Where a PUT, a PATCH, or a DELETE reaches it. */
+  readonly path: string;
+  readonly at: number;
+}
+
+export class MadeObjects {
+  /** By a number that no restore takes back. */
+  readonly #objects = new SavedMap<MadeObject>();
+  /** The numbers by value and by path, also those of other plays. It keeps a lookup fast during a load. */
+  readonly #index = new Map<string, Set<string>>();
+  #count = 0;
+
+  /** Call it when a write has taken effect. */
+  note(route: string, { request, text, fields, key }: ReadCall, { id = "", reply }: Executed): void {
+    const { method } = request;
+    const path = method === "POST" ? `${request.path.replace(/\/$/, "")}/${id}` : request.path;
+    const [number = String(this.#count), old] = this.#having(path).find(([, one]) => one.path === path) ?? [];
+    this.#count += 1;
+    if (method === "DELETE") return void this.#objects.delete(number);
+    const body = String(reply.body);
+    const made = old ?? {
+      route,
+      id,
+      path,
+      sent: {},
+      responded: mapWith(id, parseJson(body)) ?? membersIn(body),
+      terms: [...termsIn(bodyFields(body, "")), ...[id, key ?? []].flat().map((value) => ({ name: "", value }))],
+    };
+    const own = termsOf(route, request, fields);
+    const isKept = ({ name }: Term) => !old || name === "" || own.every((one) => one.name !== name);
+    const terms = [...made.terms.filter(isKept), ...own];
+    const sent = { ...made.sent, ...(parseJson(text) === undefined ? nested(fields) : membersIn(text)) };
+    this.#objects.set(number, { ...made, sent, terms, at: performance.now() });
+    for (const value of valuesOf({ path, terms }))
+      this.#index.set(value, (this.#index.get(value) ?? new Set<string>()).add(number));
+  }
+
+  /** The oldest first. */
+  find(terms: readonly Term[]): readonly MadeObject[] {
+    const filters = filtersIn(terms, (value) => this.#having(value).length > 0);
+    const sizeOf = ({ value }: Term): number => this.#index.get(value)?.size ?? 0;
+    const [rarest] = filters.filter(isRequired).sort((one, other) => sizeOf(one) - sizeOf(other));
+    const objects = (rarest ? this.#having(rarest.value) : [...this.#objects]).map(([, one]) => one);
+    return objects.filter((one) => filters.every((filter) => fits(one.terms, filter)));
+  }
+
+  save(): Restore {
+    return this.#objects.save();
+  }
+
+  /** `time`: by `performance.now`. */
+  forgetBefore(time: number): void {
+    for (const [number, object] of this.#objects) if (object.at < time) this.#objects.delete(number);
+    for (const [value, numbers] of this.#index) {
+      for (const number of numbers) if (!this.#objects.get(number)) numbers.delete(number);
+      if (numbers.size === 0) this.#index.delete(value);
+    }
+  }
+
+  #having(value: string): readonly (readonly [string, MadeObject])[] {
+    return [...(this.#index.get(value) ?? [])].flatMap((number) => {
+      const object = this.#objects.get(number);
+      return object ? [[number, object] as const] : [];
+    });
+  }
+}
+
+function valuesOf({ path, terms }: Pick<MadeObject, "path" | "terms">): readonly string[] {
+  return [path, ...terms.map(({ value }) => value)];
+}
+
+function membersIn(text: string): Members {
+  const value = parseJson(text);
+  return isMap(value) ? value : {};
+}
+
+/** A response may wrap its object, as in `{ "transfer": { "id": … } }`. */
+function mapWith(id: string, value: unknown): Members | undefined {
+  if (!isMap(value)) return undefined;
+  const members = Object.values(value);
+  if (members.some((one) => typeof one !== "object" && String(one).endsWith(id))) return value;
+  return members.map((one) => mapWith(id, one)).find(Boolean);
+}
+
+/** The fields of a form, with `a[b]` as a member of `a`. A provider returns an amount as a number. */
+function nested(fields: Fields): Members {
+  const put = (map: unknown, [name, ...rest]: readonly string[], value: unknown): unknown => {
+    const members = isMap(map) ? map : {};
+    return name === undefined ? value : { ...members, [name]: put(members[name], rest, value) };
+  };
+  return [...fields.keys()].filter(Boolean).reduce((all, pointer) => {
+    const text = fieldText(fields, pointer);
+    const isAmount = /amount|quantity/i.test(pointer) && /^\d+$/.test(text ?? "");
+    return put(all, stepsOf(pointer), isAmount ? Number(text) : text) as Members;
+  }, {});
+}

@@ -1,0 +1,62 @@
+/** What a lookup asks for, and whether an object fits it. */
+import { unescape as unescaped } from "node:querystring";
+import { type Fields, fieldText, formFields } from "../../../model/client/request-fields.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import type { Incoming } from "../../processor/processor-server.ts";
+
+/** These parameters sign a lookup, page it, or limit its time. They name no object. */
+const NO_FILTER =
+  /^(limit|offset|count|size|page.*|per_page|max_.*|cursor|sort.*|order_by|expand|include|fields|(api_)?version|api_?key|(access_)?token|sig(n|nature)?|hash|nonce|[gl]te?|since|until)$|(^|_)(created|date|time|timestamp|after|before)($|_)/;
+const TIME = /^\d{4}-\d\d-\d\d($|[T ])/;
+const NAMING = /(^|_)(id|ref|reference|key|number|no|email)s?$/;
+const OF_EXPRESSION = /^(q|query|\$?filter|search|where)$/;
+/** Such as `metadata['order']:'7'` and `reference eq "7"`. */
+const CONDITION = /(\w+)['"\]]*\s*(?::|==?|\beq\b)\s*(?:'([^']*)'|"([^"]*)"|(\S+))/g;
+const QUANTITY = /amount|quantity|price|total|cents/;
+
+export interface Term {
+  /** The last part of the name of its field, in snake case. Empty for a part of the path. */
+  readonly name: string;
+  readonly value: string;
+}
+
+/** The ids in the path of a call, its parameters, and its fields. `route` has `*` or `{name}` for each id. */
+export function termsOf(route: string, { path, query }: Pick<Incoming, "path" | "query">, body: Fields): Term[] {
+  const pattern = route.split("/");
+  const inPath = path.split("/").filter((_, at) => /[*{]/.test(pattern[at] ?? ""));
+  return [
+    ...inPath.map((part) => ({ name: "", value: unescaped(part) })),
+    ...termsIn(formFields(query)),
+    ...termsIn(body),
+  ];
+}
+
+export function termsIn(fields: Fields): Term[] {
+  return [...fields.keys()].flatMap((pointer) => {
+    const name = pointer.split(/[/.]/).findLast((part) => /\D/.test(part) && !/^(eq|in)$/.test(part));
+    const value = fieldText(fields, pointer);
+    return name && value ? { name: snakeCased(name), value } : [];
+  });
+}
+
+/** The terms that select objects. `isKnown`: some object has this value, so it is no search expression. */
+export function filtersIn(terms: readonly Term[], isKnown: (value: string) => boolean): readonly Term[] {
+  const plain = terms.flatMap((term) => {
+    const conditions = OF_EXPRESSION.test(term.name) && !isKnown(term.value) ? [...term.value.matchAll(CONDITION)] : [];
+    if (conditions.length === 0) return term;
+    return conditions.map(([, name = "", ...values]) => ({ name: snakeCased(name), value: values.join("") }));
+  });
+  return plain.filter(({ name, value }) => !NO_FILTER.test(name) && !TIME.test(value));
+}
+
+/** Only an object with this value fits. A word such as `succeeded` may be in a field that the mock does not know. */
+export function isRequired({ name, value }: Term): boolean {
+  return name === "" || NAMING.test(name) || /\d/.test(value);
+}
+
+/** A provider may call a filter otherwise than the field that it reads, so any field counts if none has its name. */
+export function fits(object: readonly Term[], filter: Term): boolean {
+  const named = object.filter(({ name }) => name !== "" && name === filter.name);
+  if (named.length > 0) return named.some(({ value }) => value === filter.value);
+  return !isRequired(filter) || object.some(({ name, value }) => value === filter.value && !QUANTITY.test(name));
+}

@@ -1,0 +1,40 @@
+/** The conditions of the policy for a call to a provider that takes no keys. */
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { moneyIn } from "./roles/calls.ts";
+import { mayBeLostOrRepeated } from "./signs.ts";
+import type { Comparison } from "./violation.ts";
+
+type Found = Comparison & { readonly difference: StateDifference };
+
+/** No check is atomic with the call, so the paused owner makes it after its successor has. Each pause explains one. */
+export function isCallOfPausedOwner({ group, trial, difference, differences }: Found): boolean {
+  const { place } = difference.change;
+  if (difference.side !== "extra" || group.restored.keylessCalls?.[place] === undefined) return false;
+  const extra = differences.filter(({ side, change }) => side === "extra" && change.place === place);
+  return extra.length <= (trial.end.callsAfterPause ?? []).filter((site) => site === place).length;
+}
+
+/** `ignoresKeys` alone permits no second charge. */
+export function isSecondCharge(found: Found): boolean {
+  const { group, difference, clean } = found;
+  const isSecond =
+    difference.side === "extra" && clean.end.changes.some(({ place }) => place === difference.change.place);
+  return isSecond && isTolerated(found) && !isAnswered(found) && moneyIn(group, difference) === "moved";
+}
+
+/** `atMostOnce` answers for a call that only names an amount, such as a receipt. */
+export function mayMoveMoney(found: Found): boolean {
+  const money = isTolerated(found) ? moneyIn(found.group, found.difference) : undefined;
+  return money === "moved" || (money === "named" && !isAnswered(found));
+}
+
+/** The file lets a fault repeat or lose it. An older history gave such a trial no second play, so it keeps its note. */
+function isTolerated(found: Found): boolean {
+  const { change, side } = found.difference;
+  const isKeyless = found.group.restored.keylessCalls?.[change.place] !== undefined;
+  return isKeyless && mayBeLostOrRepeated(found) === (side === "extra" ? "repeat" : "lose");
+}
+
+function isAnswered({ group, difference }: Found): boolean {
+  return group.restored.keylessCalls?.[difference.change.place]?.atMostOnce !== undefined;
+}

@@ -1,0 +1,59 @@
+/** What a trial cannot show without more knowledge of a provider: its response to a call, or whether it honours a key. */
+import type { Question } from "../../model/run/footprint.ts";
+import { routeAt } from "../../model/run/outbound.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { Assessment } from "./assessment.ts";
+
+interface ProviderDoubt {
+  readonly state: "undecided" | "limit";
+  readonly reason: string;
+}
+
+/** Why a trial that does not look wrong earns no tick. */
+export function providerDoubtIn(trial: RouteTrial, { differences }: Assessment): ProviderDoubt | undefined {
+  const { unknownCall, mergedCalls = [] } = trial.end;
+  if (unknownCall) return { state: "undecided", reason: `the response to ${unknownCall.site} is unknown` };
+  const [merged] = avoidableRepeatsIn(trial);
+  if (merged)
+    return { state: "undecided", reason: `the file does not say whether ${routeAt(merged).dependency} honours keys` };
+  const paused =
+    differences.find(({ rule }) => rule === "paused-before-call")?.difference.change.place ?? mergedCalls[0];
+  if (paused === undefined) return undefined;
+  const reason = `without a provider key, a pause beyond the lease just before ${paused} repeats that call. Keep the lease far longer than the call`;
+  return { state: "limit", reason };
+}
+
+export function providerQuestions({ trials }: RouteGroup): readonly Question[] {
+  const all = trials
+    .filter(({ kind }) => kind !== "clean")
+    .flatMap((trial) => [...ofResponse(trial), ...ofKeys(trial)]);
+  return all.filter((one, at) => all.findIndex(({ name }) => name === one.name) === at);
+}
+
+function ofResponse({ words, end: { unknownCall } }: RouteTrial): readonly Question[] {
+  if (unknownCall === undefined) return [];
+  const message = `after ${words}, the service calls ${unknownCall.site}. What does the provider respond?`;
+  const choices = [{ when: "if it responds like this (or else correct the body)", line: unknownCall.line }];
+  return [{ name: unknownCall.site, harms: ["twice", "lost"], message, choices }];
+}
+
+function ofKeys(trial: RouteTrial): readonly Question[] {
+  return (trial.end.unknownCall ? [] : avoidableRepeatsIn(trial)).map((site) => {
+    const { dependency } = routeAt(site);
+    return {
+      name: `the keys of ${dependency}`,
+      harms: ["twice"],
+      message: `after ${trial.words}, the service repeats ${site} with the same Idempotency-Key. Does the provider honour it?`,
+      choices: [
+        { when: "if it does", line: `dependencies.${dependency}.key: { header: Idempotency-Key }` },
+        { when: "if it executes each call", line: `dependencies.${dependency}.ignoresKeys: true` },
+      ],
+    };
+  });
+}
+
+/** The repeats under an undeclared key that no pause explains. */
+function avoidableRepeatsIn({ end: { mergedCalls = [], callsAfterPause = [] } }: RouteTrial): readonly string[] {
+  const countIn = (all: readonly string[], site: string): number => all.filter((one) => one === site).length;
+  return mergedCalls.filter((site) => countIn(mergedCalls, site) > countIn(callsAfterPause, site));
+}

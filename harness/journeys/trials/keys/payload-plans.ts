@@ -1,0 +1,116 @@
+/** The trials in which a used key comes with another payload, for another object, or on another route. */
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import { changed, fieldsOf } from "../../record/exact-request.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { isShared, type JourneyRoute, join, laterThan } from "../journey-route.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { furtherObjects } from "../requests/further-objects.ts";
+import { effectAlone } from "../requests/lone-effect.ts";
+import { otherFieldsOf } from "../requests/other-fields.ts";
+import { nudged } from "../requests/other-values.ts";
+import { copyOf, haveOneUser, withCredentialsOf, withKey, withUsedKeys } from "../requests/variants.ts";
+
+/** A long suite sends a route hundreds of bodies. */
+const BODIES_MAX = 3;
+
+/** Another value in each field, and the other recorded bodies of the route. */
+export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { request, contract } = route;
+  const { name } = request;
+  const kind = contract?.fingerprint === "none" ? "repeat" : "variation";
+  const planOf = (one: FixedRequest): TrialPlan => {
+    const sent = [name, join(route, one)];
+    // A key in a field may be unique only together with another field.
+    return sequenceTrial(kind, sent, { expects: request.onceBy === "header" ? [[name]] : [[name], sent] });
+  };
+  const plans = (await otherFieldsOf(route)).requests.map(planOf);
+  for (const { donor, other } of otherBodies(route)) {
+    const effect = await effectAlone(route, other);
+    if (effect === "other") plans.push(planOf(other));
+    const isOfSameObject = donor.request.path === request.request.path;
+    if (effect === "refused" && isOfSameObject && kind === "variation") plans.push(...inPlaceOf(route, donor, other));
+  }
+  return plans;
+}
+
+/** The keys of earlier requests come with this one. */
+export function usedKeyPlans(route: JourneyRoute): readonly TrialPlan[] {
+  const others = isShared(route, "caller") ? [] : withUsedKeys(route.request, route.all).map((one) => join(route, one));
+  return others.map((other) => sequenceTrial("variation", [other], { expects: [[], [other]] }));
+}
+
+/** The same body and key, with another id in the path. The object is from the journey, a new one, or the next by its id. */
+export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const {
+    name,
+    request: { path },
+  } = request;
+  const copyAt = (other: string) =>
+    copyOf(request, `for another object with the key of ${name}`, changed(request.request, { path: other }));
+  const planOf = (other: string, from = {}): TrialPlan => {
+    const sent = [name, join(route, copyAt(other))];
+    return sequenceTrial("variation", sent, { ...from, expects: [[name], sent] });
+  };
+  const withoutQuery = (one: string) => one.replace(/\?.*/s, "");
+  const donors = siblingsIn(route).filter((one) => withoutQuery(one.request.path) !== withoutQuery(path));
+  const [parts, at] = [withoutQuery(path).split("/"), request.route.split("/").lastIndexOf(":id")];
+  const next = parts.with(at, nudged(parts[at] ?? "")).join("/") + path.slice(withoutQuery(path).length);
+  for (const [index, other] of [...donors.slice(0, 1).map((one) => one.request.path), next].entries())
+    if ((await effectAlone(route, { ...copyAt(other), name: `${name} for object ${index + 2}` })) === "other")
+      return [planOf(other)];
+  const series = run.plays.restoring.restarts ? null : await furtherObjects(route, 2);
+  const made = series?.nth(2);
+  if (series && made && made.request.path !== path) {
+    const { play, trial } = await run.plays.of([join(route, made)], series.from);
+    if (play.open.length === 0 && hasEffect(route, trial.end)) return [planOf(made.request.path, series.from)];
+  }
+  return donors.slice(-1).flatMap((donor) => inPlaceOf(route, donor, copyAt(donor.request.path)));
+}
+
+/** One for each set of fields in which they differ from the request. */
+function otherBodies(route: JourneyRoute) {
+  const { request } = route;
+  const own = fieldsOf(request.request);
+  const byFields = siblingsIn(route).flatMap((donor) => {
+    const keyed = withKey(donor, "", request.key ?? "").request;
+    const copy = changed(withCredentialsOf(request, keyed), { path: request.request.path });
+    const theirs = fieldsOf(copy);
+    const fields = [...new Set([...own.keys(), ...theirs.keys()])].filter((one) => own.get(one) !== theirs.get(one));
+    return fields.length === 0 ? [] : [[String(fields), { donor, copy }] as const];
+  });
+  return [...new Map(byFields).values()].slice(0, BODIES_MAX).map(({ donor, copy }, index) => ({
+    donor,
+    other: {
+      ...copyOf(
+        { ...request, response: donor.response },
+        `with another body${index > 0 ? ` (${index + 1})` : ""}`,
+        copy,
+      ),
+      otherField: "body",
+    },
+  }));
+}
+
+/** The other requests of its route that had an effect. */
+function siblingsIn(route: JourneyRoute): readonly JourneyRequest[] {
+  const { request, all } = route;
+  const others = all.filter((one) => one.route === request.route && one.key && one.key !== request.key);
+  return others.filter((one) => one.response.status < 400 && hasEffect(route, one));
+}
+
+function hasEffect({ run: { records } }: JourneyRoute, { changes }: Pick<JourneyRequest, "changes">): boolean {
+  return changes.some(({ place }) => !records.includes(place));
+}
+
+/** The other request is valid only later in the journey, so it comes where the donor came. */
+function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
+  const { request, run } = route;
+  // A later checkpoint lacks what the process has remembered.
+  if (run.plays.restoring.restarts || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
+  const story = `before ${donor.name}`;
+  run.plays.checkpoints.set(story, donor.before);
+  const sent = [join(route, other)];
+  return [sequenceTrial("variation", sent, { story, expects: [[], sent] })];
+}

@@ -1,0 +1,112 @@
+/** The trials in which a used key comes with other credentials: those of another user, or a second one of its own user. */
+import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import type { CleanPlay, Start } from "../../play/clean-plays.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import { fieldsOf } from "../../record/exact-request.ts";
+import { type JourneyRoute, join, laterThan } from "../journey-route.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../requests/credentials.ts";
+import { effectAlone, UNAUTHORIZED } from "../requests/lone-effect.ts";
+import { asOtherUsers, copyOf, type OfOtherUser, withNewKey } from "../requests/variants.ts";
+
+const ONE_USER = "the test has one user. Let a second user send the request";
+const SIGNED_OUT = "the other user gets 401. Sign in both users before the request";
+const OWNER = /^(user|account|owner|customer|merchant|tenant)(_id)?$|^created_by/;
+
+/** A text says why there is no trial. */
+export async function otherUserPlans(route: JourneyRoute): Promise<readonly TrialPlan[] | string> {
+  const { request, run } = route;
+  const { name } = request;
+  const others = (await othersOf(route)).filter(({ isSameUser }) => !isSameUser);
+  const plans: TrialPlan[] = [];
+  for (const { other, effect, isSameUser } of others.filter((one) => one.effect !== "unknown-user")) {
+    // Credentials with the same effect may be those of the same user, who rightly gets a replay.
+    const isUnclear = effect === "same" && isSameUser === undefined;
+    if (effect !== "same" || (await takesEffect(route, isUnclear ? other : withNewKey({ ...request, ...other }, 1))))
+      plans.push(await planOf(route, [name], other));
+  }
+  const later = others.some(({ effect }) => effect === "other")
+    ? []
+    : others.filter(({ effect }) => effect === "unknown-user");
+  // A later checkpoint lacks what the process has remembered.
+  for (const { other } of run.plays.restoring.restarts ? [] : later) {
+    const plan = await laterUserPlan(route, other);
+    if (plan !== undefined) return [...plans, plan];
+  }
+  return plans.length > 0 ? plans : later.length > 0 ? SIGNED_OUT : ONE_USER;
+}
+
+/** A key belongs to its user, so a retry after a new sign-in or with another API key must not run again. */
+export async function secondCredentialPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { name } = route.request;
+  const recorded = (await othersOf(route)).find(({ isSameUser, effect }) => isSameUser && effect === "same");
+  if (recorded !== undefined) {
+    const second = join(route, copyOf(route.request, SECOND_CREDENTIAL, recorded.other.request));
+    return [sequenceTrial("repeat", [name, second], { expects: [[name]] })];
+  }
+  const second = await afterSecondSignIn(route);
+  return second ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })] : [];
+}
+
+/** `isSameUser` is undefined if nothing shows it. */
+async function othersOf(route: JourneyRoute) {
+  const { request, all } = route;
+  const others = [];
+  for (const other of asOtherUsers(request, all)) others.push({ other, effect: await effectAlone(route, other) });
+  const showsUser = others.some(({ effect }) => effect === "other") || storesOwner(route);
+  const ours = userOf(request, all);
+  return others.map(({ other, effect }) => {
+    const theirs = userOf(other.donor, all);
+    const isSameUser = ours && theirs ? ours === theirs : (showsUser && effect === "same") || undefined;
+    return { other, effect, isSameUser };
+  });
+}
+
+/** Its effect names an owner, which can only come from its credentials. */
+function storesOwner({ request, run: { records } }: JourneyRoute): boolean {
+  const fields = [...fieldsOf(request.request).keys()].map((pointer) => snakeCased(pointer.slice(1)));
+  if (request.route.includes(":id") || fields.some((field) => OWNER.test(field) || field.endsWith("_id"))) return false;
+  const rows = request.changes.filter(({ kind, place }) => kind === "insert" && !records.includes(place));
+  return rows.some(({ cells }) => Object.keys(cells).some((column) => OWNER.test(snakeCased(column))));
+}
+
+/** After the recorded request. */
+async function takesEffect(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
+  const { run } = route;
+  const { trial } = await run.plays.of([run.name, join(route, other)]);
+  return run.judge.runsAgain(run.record(), trial);
+}
+
+/** If the route makes calls, a third sequence shows the judge how many the other user causes with a key of their own. */
+async function planOf(route: JourneyRoute, first: readonly string[], other: OfOtherUser, from: Start = {}) {
+  const { request, run } = route;
+  const sent = [...first, join(route, other)];
+  const expects = [first, sent];
+  if (request.changes.some(({ kind }) => kind === "call")) {
+    const [before, both] = [await run.plays.of(first, from), await run.plays.of(sent, from)];
+    const callsIn = ({ points }: CleanPlay) =>
+      points.filter(({ at }) => at.kind === "call" || at.kind === "lookup").length;
+    if (callsIn(both) > callsIn(before)) expects.push([...first, join(route, withNewKey({ ...request, ...other }, 1))]);
+  }
+  return sequenceTrial("variation", sent, { ...from, expects });
+}
+
+/** The test signs this user in only later, so the key comes then. */
+async function laterUserPlan(route: JourneyRoute, other: OfOtherUser): Promise<TrialPlan | undefined> {
+  const {
+    request,
+    run: { plays },
+  } = route;
+  if (!laterThan(route).includes(other.donor)) return undefined;
+  const from = { story: `after ${other.donor.name}`, start: { after: other.donor.name } };
+  plays.checkpoints.set(from.story, other.donor.after);
+  const withFreshKey = (one: FixedRequest) => plays.of([join(route, withNewKey({ ...request, ...one }, 1))], from);
+  const [ours, theirs] = [await withFreshKey(request), await withFreshKey(other)];
+  if (theirs.trial.end.responses[0]?.status === UNAUTHORIZED) return undefined;
+  const isNamed = [request, other.donor].every((one) => userOf(one, route.all) !== undefined);
+  // Another session of the same user has the same effect.
+  const differs = ours.play.open.length === 0 && !plays.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
+  return differs || (isNamed && theirs.play.open.length > 0) ? planOf(route, [], other, from) : undefined;
+}

@@ -1,0 +1,87 @@
+/** Whose credentials a request has, and how to get a second credential of the same user. */
+
+import { parseJson, valueAt } from "../../../core/json.ts";
+import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
+import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
+import type { Responded } from "../../../model/target/operation.ts";
+import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import { changed, fieldsOf, headersOf } from "../../record/exact-request.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { type JourneyRoute, join } from "../journey-route.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { copyOf, credentialsOf } from "./variants.ts";
+
+export const AFTER_SIGN_IN = "after a second sign-in";
+
+const TOKEN_CHARACTERS_MIN = 12;
+const USER_FIELD = /\/(e?mail|user(_?name|_?id)?|login|phone|client_?id)$/i;
+const SIGN_IN = /log_?-?in|sign_?-?in|session|token|auth(enticate)?$/i;
+
+/** The user whom its sign-in, its token, or a header names. Undefined: the journey does not show that. */
+export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]): string | undefined {
+  const credentials = credentialsOf(request);
+  const [, claims = ""] = /\beyJ[\w-]+\.([\w-]+)\./.exec(String(credentials)) ?? [];
+  const [, basic] = /\bBasic (\S+)/.exec(String(credentials)) ?? [];
+  const issuer = issuerOf(request, all);
+  const names = [
+    valueAt(parseJson(Buffer.from(claims, "base64url").toString()), "/sub") ?? (issuer && userIn(issuer)),
+    basic && Buffer.from(basic, "base64").toString().split(":")[0],
+    ...credentials.flatMap(([name, value]) => (/^x-(?!.*(key|token|secret|auth|sess))/i.test(name) ? value : [])),
+  ];
+  return names.filter(Boolean).join(" ") || undefined;
+}
+
+/**
+ * Repeats the user's sign-in after the request, and keeps that state as the story `AFTER_SIGN_IN`. Resolves to the
+ * request with the new credential. Undefined: the journey has no such sign-in, or that gives the same credential.
+ */
+export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedRequest | undefined> {
+  const { request, run, all } = route;
+  const { plays } = run;
+  const known = plays.requests.get(`${request.name} ${SECOND_CREDENTIAL}`);
+  if (known !== undefined) return known;
+  const issuer = issuerOf(request, all);
+  if (issuer === undefined || issuer.answer === "untested" || plays.restoring.restarts) return undefined;
+  if (!SIGN_IN.test(issuer.route)) return undefined;
+  plays.checkpoints.set(AFTER_SIGN_IN, request.after);
+  const member = join(route, issuer);
+  const play = await plays.send(sequenceTrial("clean", [member], { story: AFTER_SIGN_IN }), (one) =>
+    one.send([member], 0),
+  );
+  const [outcome] = play.outcomes;
+  if (outcome?.kind !== "responded" || play.open.length > 0) return undefined;
+  const [old, fresh] = [tokensIn(issuer.response), tokensIn(outcome)];
+  const renewed = (text: string): string =>
+    [...old].reduce((all, [place, token]) => all.replaceAll(token, () => fresh.get(place) ?? token), text);
+  if (credentialsOf(request).every(([, value]) => renewed(value) === value)) return undefined;
+  const other = changed(request.request, {
+    headers: headersOf(request.request).map(([name, value]) => [name, renewed(value)]),
+  });
+  keepSecretsOf({ headers: other.headers });
+  await plays.keepAs(AFTER_SIGN_IN);
+  return copyOf(request, SECOND_CREDENTIAL, other);
+}
+
+/** The earlier request whose response has its credential. */
+function issuerOf(request: JourneyRequest, all: readonly JourneyRequest[]): JourneyRequest | undefined {
+  const credentials = String(credentialsOf(request));
+  const issues = ({ response }: JourneyRequest) =>
+    [...tokensIn(response).values()].some((one) => credentials.includes(one));
+  return all.slice(0, all.indexOf(request)).findLast((one) => userIn(one) !== undefined && issues(one));
+}
+
+function userIn({ request }: JourneyRequest): string | undefined {
+  return [...fieldsOf(request)].find(([pointer]) => USER_FIELD.test(pointer))?.[1];
+}
+
+/** By the name of their cookie, or by their pointer. */
+function tokensIn({ headers, body }: Responded): ReadonlyMap<string, string> {
+  const fields = bodyFields(body.text, "");
+  const cookies = [...(headers["set-cookie"] ?? "").matchAll(/(?:^|[,\n]\s*)([\w.-]+)=([^;,\s]+)/g)];
+  const all = [
+    ...cookies.map(([, name = "", value = ""]) => [name, value] as const),
+    ...[...fields.keys()].map((pointer) => [pointer, fieldText(fields, pointer) ?? ""] as const),
+  ];
+  return new Map(all.filter(([, value]) => value.length >= TOKEN_CHARACTERS_MIN));
+}

@@ -1,0 +1,104 @@
+/** For each field of a request, finds a copy with the same key and another valid value that has another effect. */
+import { onceFor } from "../../../core/once-for.ts";
+import { isSecretField } from "../../../model/target/secret-names.ts";
+import { tablesIn } from "../../play/checkpoint.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import type { RouteRun } from "../../play/route-run.ts";
+import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../record/body-fields.ts";
+import { isShared, type JourneyRoute } from "../journey-route.ts";
+import { playedAlone } from "./lone-effect.ts";
+import { leafOf, nextValue, otherValues } from "./other-values.ts";
+import { unsentFieldsOf, withUnknownField } from "./unsent-fields.ts";
+import { copyOf } from "./variants.ts";
+
+const FIELDS_MAX = 40;
+/** Each costs a play. A service that has accepted any text may still have taken a default for it. */
+const VALUES_MAX = { afterRefusal: 8, afterSameEffect: 2 };
+/** Of each table. */
+const ROWS_MAX = 200;
+
+export interface OtherFields {
+  readonly requests: readonly FixedRequest[];
+  /** The fields for which no other valid value was found. */
+  readonly untried: readonly string[];
+}
+
+const known = onceFor((_: RouteRun) => ({}) as { found?: OtherFields });
+
+/** Searches only the first time. */
+export async function otherFieldsOf(route: JourneyRoute): Promise<OtherFields> {
+  const own = known(route.run);
+  own.found ??= await search(route);
+  return own.found;
+}
+
+async function search(route: JourneyRoute): Promise<OtherFields> {
+  const { request, key } = route.request;
+  const inQuery = isShared(route, "query") ? [] : queryFieldsOf(request);
+  const fields = [...bodyFieldsOf(request), ...partFieldsOf(request), ...inQuery].filter(
+    ({ value }) => String(value) !== key,
+  );
+  // The later items of a long list must not keep another field from its turn.
+  const isOfLaterItem = ({ name }: BodyField): number => Number(/\/[1-9]\d*(\/|$)/.test(name));
+  const ordered = fields.toSorted((one, other) => isOfLaterItem(one) - isOfLaterItem(other));
+  const requests: FixedRequest[] = [];
+  const untried = ordered.slice(FIELDS_MAX).map(({ name }) => name.replace(/\/\d+/g, "/*"));
+  for (const field of ordered.slice(0, FIELDS_MAX)) {
+    const found = await withOtherValue(route, field);
+    if (typeof found !== "string") requests.push(found);
+    else if (found === "refused" && !isSecretField(field.name)) untried.push(field.name);
+  }
+  return { requests: [...requests, ...(await withUnsentFields(route))], untried: [...new Set(untried)] };
+}
+
+async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<FixedRequest | "same" | "refused"> {
+  const copyWith = (value: unknown): FixedRequest => ({
+    ...copyOf(route.request, `with another ${field.name}`, field.set(value)),
+    otherField: field.name,
+  });
+  const first = copyWith(nextValue(field.value));
+  const { effect, refusal = "" } = await playedAlone(route, first);
+  if (effect === "other") return first;
+  let isAccepted = effect === "same";
+  const values = otherValues(field.name, field.value, {
+    sent: route.all.flatMap(({ request }) =>
+      bodyFieldsOf(request).flatMap(({ name, value }) => (leafOf(name) === leafOf(field.name) ? [value] : [])),
+    ),
+    stored: storedBeside(route, field),
+    refusal,
+    texts: route.run.plays.tools.stage.target.texts?.() ?? [],
+  });
+  // Another password or token would be that of another user.
+  const most = isSecretField(field.name) ? 0 : VALUES_MAX[isAccepted ? "afterSameEffect" : "afterRefusal"];
+  for (const other of values.slice(0, most).map(copyWith)) {
+    const played = await playedAlone(route, other);
+    if (played.effect === "other") return other;
+    isAccepted ||= played.effect === "same";
+  }
+  return isAccepted ? "same" : "refused";
+}
+
+async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequest[]> {
+  const found: FixedRequest[] = [];
+  for (const field of unsentFieldsOf(route)) {
+    const other = await withOtherValue(route, field);
+    if (typeof other !== "string") found.push(other);
+  }
+  // A service that stores its whole body has another effect for any field.
+  const storesAll = found.length > 0 && (await playedAlone(route, withUnknownField(route.request))).effect === "other";
+  return storesAll ? [] : found;
+}
+
+/** Such as the other products, for the id of a product. The table that the field names comes first. */
+function storedBeside({ request }: JourneyRoute, { name, value }: BodyField): readonly string[] {
+  const [noun = ""] = leafOf(name).split("_");
+  const tables = [...tablesIn(request.before)].sort(
+    ([one], [other]) => Number(other.includes(noun)) - Number(one.includes(noun)),
+  );
+  return tables.flatMap(([, table]) => {
+    const rows = [];
+    for (const row of table.rows.values()) if (rows.push(row) === ROWS_MAX) break;
+    const columns = new Set(rows.flatMap((row) => Object.keys(row).filter((column) => row[column] === String(value))));
+    return rows.flatMap((row) => [...columns].flatMap((column) => (isSecretField(column) ? [] : (row[column] ?? []))));
+  });
+}

@@ -1,0 +1,61 @@
+/**
+ * The optional fields that the test leaves out, such as `capture`. A column of the effect that the request does not fill
+ * suggests one, if the code reads a field of that name. A play then shows whether the service knows it.
+ */
+import { isMap, parseJson, pointerTo } from "../../../core/json.ts";
+import { withValue } from "../../../core/payload-text.ts";
+import { isNumeric } from "../../../model/run/state-changes.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { isSecretOrCardField, snakeCased } from "../../../model/target/secret-names.ts";
+import { changedRows } from "../../play/checkpoint.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import { cellsOf } from "../../play/row-cells.ts";
+import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
+import { bodyTextOf, changed } from "../../record/exact-request.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { leafOf } from "./other-values.ts";
+import { copyOf } from "./variants.ts";
+
+/** Each costs up to a few plays. */
+const FIELDS_MAX = 4;
+const OF_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
+const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
+
+/** Each has the value that the effect has without it. */
+export function unsentFieldsOf({ request: { request, before, settled }, run }: JourneyRoute): readonly BodyField[] {
+  if (!isMap(parseJson(bodyTextOf(request)))) return [];
+  const sent = bodyFieldsOf(request).flatMap(({ name }) => name.split("/").map(leafOf));
+  const { records } = run;
+  const texts = run.plays.tools.stage.target.texts?.() ?? [];
+  const rows = changedRows(before, settled).filter((row) => !row.before && !records.includes(row.place));
+  const cells = new Map(
+    rows.flatMap(({ after = {} }) => Object.entries(cellsOf(after))).map(([column, cell]) => [leafOf(column), cell]),
+  );
+  const fields = [...cells].flatMap(([column, cell]): BodyField | [] => {
+    if (OF_SERVICE.test(column) || isSecretOrCardField(column) || !DEFAULT.test(cell ?? "")) return [];
+    const stem = column.replace(/^is_|e?d$|\W/g, "").replaceAll("_", "_?");
+    const word = `(?:is_?)?${stem}e?d?`;
+    const read = new RegExp(
+      `(?<=["']|(?:body|params|input|payload|data|req\\w*)\\.)${word}\\b(?! \\w)|(?<=[{,]\\s*|^ +)${word}(?=\\??:| = |[\\w ,]*\\} =)`,
+      "im",
+    );
+    const name = texts.map(({ text }) => read.exec(text)?.[0]).find(Boolean);
+    if (name === undefined || sent.includes(snakeCased(name))) return [];
+    return { name, value: typed(cell), set: (value) => withField(request, name, value) };
+  });
+  return fields.slice(0, FIELDS_MAX);
+}
+
+export function withUnknownField(one: JourneyRequest): FixedRequest {
+  return copyOf(one, "with an unknown field", withField(one.request, "idemproof", "x"));
+}
+
+function withField(request: HttpRequest, name: string, value: unknown): HttpRequest {
+  return changed(request, { body: Buffer.from(withValue(bodyTextOf(request), pointerTo(name), value)) });
+}
+
+function typed(cell: string | null): unknown {
+  if (/^(t|f|true|false)$/.test(cell ?? "")) return cell?.startsWith("t");
+  return isNumeric(cell) ? Number(cell) : cell || "x";
+}
