@@ -34,7 +34,7 @@ function ofResponse({ words, end: { unknownCall } }: RouteTrial): readonly Quest
   if (unknownCall === undefined) return [];
   const message = `after ${words}, the service calls ${unknownCall.site}. What does the provider respond?`;
   const choices = [{ when: "if it responds like this (or else correct the body)", line: unknownCall.line }];
-  return [{ name: unknownCall.site, harms: ["twice", "lost"], message, choices }];
+  return [{ name: unknownCall.site, isAboutProvider: true, harms: ["twice", "lost"], message, choices }];
 }
 
 function ofKeys(trial: RouteTrial): readonly Question[] {
@@ -42,6 +42,7 @@ function ofKeys(trial: RouteTrial): readonly Question[] {
     const { dependency } = routeAt(site);
     return {
       name: `the keys of ${dependency}`,
+      isAboutProvider: true,
       harms: ["twice"],
       message: `after ${trial.words}, the service repeats ${site} with the same Idempotency-Key. Does the provider honour it?`,
       choices: [

@@ -2,7 +2,7 @@
 
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
-import { blindRetry, unscopedProviderKey, racingProviderKeys, unstableProviderKey } from "./repairs/calls.ts";
+import { blindRetry, racingProviderKeys, unscopedProviderKey, unstableProviderKey } from "./repairs/calls.ts";
 import { storedError, sweptClaim } from "./repairs/claims.ts";
 import { earlyEvent, lateEvent } from "./repairs/events.ts";
 import {
@@ -13,7 +13,15 @@ import {
   severalTransactions,
   swallowedError,
 } from "./repairs/faults.ts";
-import { deletedKey, keyOfCredential, endlessLock, keyAfterWork, keyBeforeWork, keyInRedis, usedKey } from "./repairs/keys.ts";
+import {
+  deletedKey,
+  endlessLock,
+  keyAfterWork,
+  keyBeforeWork,
+  keyInRedis,
+  keyOfCredential,
+  usedKey,
+} from "./repairs/keys.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
 import { ignoredGuard, keysInMemory, recognisedRepeat, unguardedRepeat, unrecordedRequest } from "./repairs/repeats.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
@@ -22,7 +30,15 @@ type Rule = (seen: Seen) => Repair | undefined;
 
 /** The first rule that applies decides. */
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
-  repeat: [keyOfCredential, deletedKey, recognisedRepeat, ignoredGuard, keysInMemory, unrecordedRequest, unguardedRepeat],
+  repeat: [
+    keyOfCredential,
+    deletedKey,
+    recognisedRepeat,
+    ignoredGuard,
+    keysInMemory,
+    unrecordedRequest,
+    unguardedRepeat,
+  ],
   race: [deletedKey, racingProviderKeys, expiredLease, releasedLock, readBesideWrite, unlockedRead, ignoredGuard],
   order: [earlyEvent, lateEvent],
   fault: [

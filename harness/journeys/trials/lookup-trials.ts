@@ -22,7 +22,10 @@ export const tryLookups: Phase = async (route) => {
     const retry = story === undefined ? undefined : await run.plays.of([run.name], { story });
     if (story === undefined || retry === undefined || retry.play.guesses.length > 0) continue;
     const lookups = retry.points.filter((one) => one.at.kind === "lookup" && !one.at.isLate);
-    await tryAll(run, lookups.map((one) => failing(run.name, { id: "call-failed", at: one.at }, { story })));
+    await tryAll(
+      run,
+      lookups.map((one) => failing(run.name, { id: "call-failed", at: one.at }, { story })),
+    );
     if (lookups.length > 0) await tryAll(run, await ofOtherUser(route, at));
   }
 };

@@ -19,6 +19,7 @@ import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
 import { tryExpiredLeases } from "./lease-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
+import { tryLookups } from "./lookup-trials.ts";
 import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
 import { tryRetryRaces } from "./retry-races.ts";
@@ -124,6 +125,7 @@ const ERRORS: readonly ListedPhase[] = [
     play: tryRetryRaces,
     scenarios: ["retries-after-failure"],
   },
+  { title: "lookups after an error", situation: "errors", play: tryLookups, scenarios: ["each-call-fails"] },
   { title: "the key after an error", situation: "errors", ...keyChecks(true) },
   {
     title: "lost responses",

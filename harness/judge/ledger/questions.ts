@@ -119,7 +119,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   // These need an answer in every file.
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
-  const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name));
+  const names = warnings.flatMap(({ name, isAboutProvider }) => (isAboutProvider || routes.includes(name) ? [] : name));
   const isRoute = (name: string): boolean => groups.some(({ restored }) => restored.route === name);
   const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one))];
   const steps = places.every((place) => routeAt(place).dependency !== "") ? "calls" : "writes";

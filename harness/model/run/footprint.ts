@@ -34,6 +34,8 @@ export interface Question {
   readonly name: string;
   /** If `name` is a route: the column that its repeat changes again. */
   readonly column?: string;
+  /** It asks what a provider does. The cell that needs the answer keeps the run from passing. */
+  readonly isAboutProvider?: true;
   /** What the run would have found if the write is an effect. */
   readonly harms: readonly Harm[];
   readonly message: string;
