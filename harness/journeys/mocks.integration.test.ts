@@ -48,7 +48,7 @@ async function teamsBank(payoutsMax: number): Promise<object> {
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
-  return { forward: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  return { forward: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, key: { header: "Idempotency-Key" } };
 }
 
 test("a test that fails on a guessed response gets lines with which it passes", { timeout: 120_000 }, async () => {

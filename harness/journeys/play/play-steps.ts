@@ -27,6 +27,11 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
   const { steps, kind } = play.trial.plan;
   for (const [index, step] of steps.entries()) {
     if (index > 0) await target.settle(quietMs, pollMsMax);
+    if (step.do === "fail" && step.agedMs !== undefined) {
+      await play.ageTo(step.agedMs, false);
+      // The step takes a new lease, which must be able to run out too.
+      delete play.end.agedMs;
+    }
     // A repeat goes to another replica, which has nothing of the first request in its memory.
     if (step.do === "deliver") await play.send(step.members, kind === "repeat" ? index : 0, step);
     else if (step.do === "overtake" ? !(await overtake(play, step)) : step.do !== "fail" || !(await failAt(play, step)))

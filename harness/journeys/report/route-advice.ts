@@ -2,7 +2,13 @@
 
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
-import { blindRetry, racingProviderKeys, unscopedProviderKey, unstableProviderKey } from "./repairs/calls.ts";
+import {
+  blindRetry,
+  ignoredLookupError,
+  racingProviderKeys,
+  unscopedProviderKey,
+  unstableProviderKey,
+} from "./repairs/calls.ts";
 import { storedError, sweptClaim } from "./repairs/claims.ts";
 import { earlyEvent, lateEvent } from "./repairs/events.ts";
 import {
@@ -42,6 +48,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   race: [deletedKey, racingProviderKeys, expiredLease, releasedLock, readBesideWrite, unlockedRead, ignoredGuard],
   order: [earlyEvent, lateEvent],
   fault: [
+    ignoredLookupError,
     doubleTakeover,
     unstableProviderKey,
     deletedKey,

@@ -7,7 +7,6 @@ import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
-import { prepareLookupTrial } from "./lookup-trials.ts";
 import { tryAll } from "./own-trials.ts";
 import { siblingsOf } from "./requests/siblings.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";
@@ -57,7 +56,6 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
   };
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;
-    await prepareLookupTrial(route, plan);
     if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
       await prepareKeyTrials(route, steps.flatMap(membersIn));
     if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);

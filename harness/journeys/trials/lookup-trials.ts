@@ -5,7 +5,7 @@
 import { routeAt } from "../../model/run/outbound.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
-import { patienceMsOf } from "../play/ending/ending.ts";
+import { AGES_MS } from "../play/ending/ending.ts";
 import { takeSteps } from "../play/play-steps.ts";
 import { isShared, type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import { tryAll } from "./own-trials.ts";
@@ -18,49 +18,49 @@ export const tryLookups: Phase = async (route) => {
   const isAsked = ({ place }: HandlerPoint): boolean =>
     calls.some(({ dependency, result }) => result === "read" && dependency === routeAt(place).dependency);
   for (const at of (await callsOf(route)).filter(isAsked)) {
-    const story = await afterLostReply(route, at);
-    const retry = story === undefined ? undefined : await run.plays.of([run.name], { story });
-    if (story === undefined || retry === undefined || retry.play.guesses.length > 0) continue;
-    const lookups = retry.points.filter((one) => one.at.kind === "lookup" && !one.at.isLate);
-    await tryAll(
-      run,
-      lookups.map((one) => failing(run.name, { id: "call-failed", at: one.at }, { story })),
-    );
-    if (lookups.length > 0) await tryAll(run, await ofOtherUser(route, at));
+    const plans = await failedLookups(route, at);
+    // A sweep of the service may take the key over before the retry does.
+    for (const plan of plans) await run.try(plan, { isGuess: run.plays.target.polls.size > 0 });
+    if (plans.length > 0) await tryAll(run, await ofOtherUser(route, at));
   }
 };
 
-/** Makes the checkpoint of such a trial. Any other plan needs nothing. */
-export async function prepareLookupTrial(route: JourneyRoute, { story }: TrialPlan): Promise<void> {
-  const at = (await callsOf(route)).find((one) => storyOf(one) === story);
-  if (at === undefined) return;
-  // The mock learns the response to the lookup in this trial.
-  await route.run.try(failing(route.run.name, { id: "reply-lost", at }));
-  await afterLostReply(route, at);
-}
-
-/** Those of a request that counts once. A checkpoint after its fault lacks what the process has remembered. */
+/** Those of a request that counts once. */
 async function callsOf({ run: { plays, name, facts } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
-  if (facts.repeat?.effect === "runs-again" || plays.restoring.restarts) return [];
+  if (facts.repeat?.effect === "runs-again") return [];
   const { points } = await plays.of([name]);
   return points.flatMap(({ at }) => (at.kind === "call" && !at.isLate && at.statement?.nth === 1 ? at : []));
 }
 
-/** Resolves to the story in which the call has taken effect, and the key is free for a retry. */
-async function afterLostReply({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<string | undefined> {
-  const story = storyOf(at);
-  if (plays.checkpoints.has(story)) return story;
-  const play = await plays.begin(failing(name, { id: "reply-lost", at }));
-  if (!(await takeSteps(play, 0)) || play.open.length === 0) return undefined;
-  await play.ageTo(patienceMsOf(play), false);
-  await plays.keepAs(story);
-  return story;
+/** The reply to the call is lost, the key becomes free, and then a lookup of the retry fails. */
+async function failedLookups({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
+  const lost = failing(name, { id: "reply-lost", at });
+  for (const agedMs of [AGES_MS.lease, AGES_MS.claim]) {
+    const play = await plays.begin(lost);
+    if (!(await takeSteps(play, 0)) || play.open.length === 0) return [];
+    await play.ageTo(agedMs, false);
+    const { length } = plays.target.gate.heard;
+    await play.send([name], 0);
+    const lookups = plays.target.gate.heard.slice(length).filter((one) => one.at.kind === "lookup" && !one.at.isLate);
+    await plays.lookBeforeJobs(play);
+    if (play.guesses.length > 0) return [];
+    if (play.open.length === 0)
+      return lookups.map((one) =>
+        trialOf("fault", [
+          ...lost.steps,
+          { do: "fail", member: name, fault: { id: "call-failed", at: one.at }, agedMs },
+        ]),
+      );
+  }
+  return [];
 }
 
 /** The call of a second user with the same key fails. The lookup of the retry must not find the first user's object. */
 async function ofOtherUser(route: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
   const { request, run, all } = route;
   if (request.key === undefined || isShared(route, "caller") || run.hasFailed("other-user")) return [];
+  // A later checkpoint lacks what the process has remembered.
+  if (run.plays.restoring.restarts) return [];
   const from = { story: `after ${request.name}`, start: { after: request.name } };
   run.plays.checkpoints.set(from.story, request.after);
   for (const other of asOtherUsers(request, all)) {
@@ -70,10 +70,6 @@ async function ofOtherUser(route: JourneyRoute, at: HandlerPoint): Promise<reado
     if (call !== undefined) return [failing(other.name, { id: "call-failed", at: call.at }, from)];
   }
   return [];
-}
-
-function storyOf({ place }: HandlerPoint): string {
-  return `after a lost reply to ${place}`;
 }
 
 function failing(member: string, fault: HandlerFault, from: Pick<TrialPlan, "story" | "start"> = {}): TrialPlan {

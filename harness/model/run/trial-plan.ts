@@ -53,7 +53,14 @@ export type ObjectStep =
    * The member's handler gets the fault once. Its sender then delivers it until it is acknowledged. `hasDuplicate`: a
    * second request arrives while the handler is held at the fault, and its response counts too.
    */
-  | { readonly do: "fail"; readonly member: string; readonly fault: HandlerFault; readonly hasDuplicate?: boolean };
+  | {
+      readonly do: "fail";
+      readonly member: string;
+      readonly fault: HandlerFault;
+      readonly hasDuplicate?: boolean;
+      /** Only on a checkpoint: so much time passes before the member is sent. */
+      readonly agedMs?: number;
+    };
 
 /** `call`: each response of the sender's API. A `commit` counts from 1, among those that publish one of the `tables`. */
 export type HoldPoint = "call" | { readonly commit: number; readonly tables?: readonly string[] };

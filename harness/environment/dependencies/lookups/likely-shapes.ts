@@ -21,6 +21,8 @@ const FLAG = /^(is_?)?(found|exists|success|paid|captured|settled|approved)$/i;
 const COUNT = /^(total|count|total_?count)$/i;
 const DONE =
   /^(succe|paid|complete|captured|settled|approved|authori[sz]ed|confirmed|accepted|processed|booked|executed|sent|done|found|active|ok$)/i;
+const NOT_DONE = /fail|error|declin|reject|cancel|pending|progress|^(get|post)$/i;
+const OWN_ID = /^(charge|payment|transaction|txn?|transfer|payout|refund|debit|psp|provider)_?(id|ref|reference)$/i;
 const ABSENT = /not.?found|unknown|none|missing|absent|no_/i;
 
 type Reply = NonNullable<FixedResponse["notFound"]>;
@@ -30,6 +32,8 @@ export interface NearWords {
   readonly fields: readonly string[];
   /** Its quoted words. */
   readonly texts: readonly string[];
+  /** Those that it compares with a value. */
+  readonly compared: readonly string[];
   /** It takes the first item of a result, or counts its items. */
   readonly readsList: boolean;
   readonly checksFor404: boolean;
@@ -57,6 +61,9 @@ export function wordsNear(sources: readonly SourceText[], route: string): NearWo
   return {
     fields: [...new Set([...text.matchAll(FIELD)].map(([, ...names]) => names.join("")))],
     texts: [...new Set(text.match(/(?<=["'])[a-z_-]{2,24}(?=["'])/gi))],
+    compared: [...text.matchAll(/(?:[=!]=|case|when|equals\()\s*["'](\w+)["']|"(\w+)"\.equals/g)].map(
+      ([, one, other]) => one ?? other ?? "",
+    ),
     readsList: /\[0\]|\.(first|length|find|isEmpty)\b|\b(len|next)\(|\[\w+\] =|\[\]\w/.test(
       near.slice(0, LINES.before).join(),
     ),
@@ -72,12 +79,14 @@ export function foundBodies(route: string, words: NearWords): readonly unknown[]
   const read = fields.filter((name) => ![NO_ENVELOPE, STATE, FLAG, COUNT].some((other) => other.test(name)));
   const likely = read.filter(isUsual).slice(0, STATES_MAX);
   const others = [...read.slice(0, NAMES_MAX), ...ENVELOPES.slice(0, STATES_MAX), ...nouns];
-  const pairs = [...new Set([...likely, ...read.slice(0, 2)])];
+  const pairs = [...new Set([...likely, ...read.slice(0, 2), ...texts.filter((name) => nouns.includes(name))])];
   const valued = (pattern: RegExp, value: unknown) =>
     Object.fromEntries(fields.filter((name) => pattern.test(name)).map((name) => [name, value]));
   const flags = valued(FLAG, true);
-  const states = [...texts.filter((one) => DONE.test(one)), "succeeded"].slice(0, STATES_MAX);
-  const items = [{}, ...states.map((state) => ({ id: "${id}", ...flags, ...valued(STATE, state) }))];
+  const unusual = words.compared.filter((one) => !ABSENT.test(one) && !NOT_DONE.test(one));
+  const states = [...new Set([...texts.filter((one) => DONE.test(one)), ...unusual, "succeeded"])].slice(0, STATES_MAX);
+  const ids = valued(OWN_ID, "${id}");
+  const items = [{}, ...states.map((state) => ({ id: "${id}", ...ids, ...flags, ...valued(STATE, state) }))];
   const isOne = route.includes("*") || words.checksFor404;
   const shapesAt = (paths: readonly (readonly string[])[], some: readonly object[]) =>
     some.flatMap((item) =>

@@ -64,3 +64,18 @@ export function blindRetry({ deeds, wrong, group }: Seen): Repair | undefined {
     facts: [`${place} took effect twice, with no lookup between the two calls.`],
   };
 }
+
+/** The trial has lost the reply to a call, and then failed the lookup of the retry. */
+export function ignoredLookupError({ trial, deeds, wrong }: Seen): Repair | undefined {
+  const [, second] = trial.plan?.steps ?? [];
+  const isRepeated = wrong.some(({ change, side }) => change.kind === "call" && side === "extra");
+  if (second?.do !== "fail" || second.fault.at.kind !== "lookup" || !isRepeated) return undefined;
+  const { place } = second.fault.at;
+  return {
+    id: "ask-the-provider",
+    about: deeds.filter(isCall).findLast((one) => isAt(one, [place]))?.step,
+    title: "call again only if the provider says that it has no such object",
+    text: "An error of the lookup leaves the result unknown. Keep the key unfinished, and respond with 503.",
+    facts: [`${place} failed, and the service then repeated its call.`],
+  };
+}

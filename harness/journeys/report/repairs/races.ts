@@ -25,7 +25,8 @@ export function expiredLease({ trial, effects, statements }: Seen): Repair | und
 
 /** Two retries have raced after an error, and one update that no first request makes has let both go on. */
 export function doubleTakeover({ trial, statements, first, violation }: Seen): Repair | undefined {
-  if (trial.plan?.steps.length !== 2 || violation.harm !== "twice") return undefined;
+  if (trial.plan?.steps.length !== 2 || trial.plan.steps[1]?.do === "fail" || violation.harm !== "twice")
+    return undefined;
   const isOfRetries = (one: Statement): boolean =>
     isLasting(one) && first.every(({ step }) => step.text !== one.step.text);
   const [update, ...later] = statements.filter(isOfRetries);

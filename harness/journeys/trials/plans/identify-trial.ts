@@ -18,11 +18,13 @@ const POINTS = {
 
 export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" | "requests">): TrialIdentity {
   const { kind, start, steps } = plan;
-  const [step] = steps;
+  const [step, next] = steps;
   const sent = steps.flatMap(membersIn);
   const routeOf = (member: string): string => (restored.requests?.[member] ?? olderMemberFacts(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== restored.route);
   if (kind === "variation") return ofKeyUse(keyUseIn({ restored }, { kind, sent }), sent.at(-1) ?? "", restored.route);
+  if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
+    return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
   if (step?.do === "fail") {
     const beside = step.hasDuplicate ? ", after its duplicate" : steps.length > 1 ? ", and two retries at once" : "";
     const name = faultName(step.fault) + beside;

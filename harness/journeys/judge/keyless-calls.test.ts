@@ -1,0 +1,65 @@
+import { expect, test } from "vitest";
+import { FAULT, group, KEYED, played, row } from "../../dev/testing/trial-sketch.ts";
+import type { TrialEnd } from "../../model/run/route-facts.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { providerQuestions } from "./provider-doubts.ts";
+import { trialResults } from "./trial-results.ts";
+
+const [CHARGES, MAILS] = ["POST /charges at bank", "POST /mails at bank"];
+const PAUSED = { callsAfterPause: [CHARGES] };
+
+function changes(place: string, calls: number, orders = 1): readonly StateChange[] {
+  const call = (): StateChange => ({ place, kind: "call", cells: { "body/amount": "4999" } });
+  return [
+    ...Array.from({ length: orders }, () => row("orders", { total: "30" })),
+    ...Array.from({ length: calls }, call),
+  ];
+}
+
+function route(place: string, calls: number, atMostOnce?: boolean, end: Partial<TrialEnd> = {}) {
+  const facts = {
+    keylessCalls: { [place]: { atMostOnce } },
+    faultMay: { [place]: atMostOnce ? "lose" : "repeat" },
+  } as const;
+  const trial = played("A503 A201", changes(place, calls), FAULT, { isSecondPlay: true, ...end });
+  return group({ A201: changes(place, 1) }, { ...KEYED, ...facts }, [trial]);
+}
+
+test.each<[string, string, Parameters<typeof route>]>([
+  ["one charge", "pass", [CHARGES, 1]],
+  ["a second charge", "fail", [CHARGES, 2]],
+  ["a second charge that a fault may repeat", "undecided", [CHARGES, 2, false]],
+  ["a lost charge that a fault may lose", "undecided", [CHARGES, 0, true]],
+  ["a second receipt", "undecided", [MAILS, 2]],
+  ["a second receipt that a fault may repeat", "pass", [MAILS, 2, false]],
+  ["a second charge after a pause", "limit", [CHARGES, 2, true, PAUSED]],
+  ["a third charge after a pause", "fail", [CHARGES, 3, true, PAUSED]],
+  ["a repeat under an undeclared key", "undecided", [CHARGES, 1, undefined, { mergedCalls: [CHARGES] }]],
+  [
+    "a second charge after our own 404",
+    "undecided",
+    [CHARGES, 2, true, { unknownCall: { site: "GET /charges at bank", line: "" } }],
+  ],
+])("%s gives the state %s", (_, state, given) => {
+  expect(trialResults(route(...given))[0]?.[1].state).toBe(state);
+});
+
+test("a repeat under an undeclared key asks with two lines", () => {
+  const [question] = providerQuestions(route(CHARGES, 1, undefined, { mergedCalls: [CHARGES] }));
+  expect(question?.choices.map(({ line }) => line)).toEqual([
+    "dependencies.bank.key: { header: Idempotency-Key }",
+    "dependencies.bank.ignoresKeys: true",
+  ]);
+});
+
+test.each([
+  [1, "fail"],
+  [2, "pass"],
+])("two users with one key and %i charges give the state %s", (calls, state) => {
+  const found = changes(CHARGES, calls, 2);
+  const end = { isSecondPlay: true, expects: [["A"], ["A", "B"], ["A", "C"]] };
+  const clean = { A201: changes(CHARGES, 1), "A201 B201": found, "A201 C201": changes(CHARGES, 2, 2) };
+  expect(
+    trialResults(group(clean, KEYED, [played("A201 B201", found, { kind: "variation" }, end)]))[0]?.[1].state,
+  ).toBe(state);
+});
