@@ -27,6 +27,8 @@ export interface JourneyJudge {
   callQuestions(group: RouteGroup): readonly Question[];
   /** Does unfinished work come back? */
   recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[];
+  /** When may a key end? The cells of these questions keep the run from passing. */
+  keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[];
   /** Where defects can be planted. */
   places(recorded: RunHistory): readonly Place[];
 }

@@ -40,6 +40,11 @@ const LEASES = [
 ];
 
 export function workQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
+  const ofKeys = journeyJudgeOf(history.scenarios)?.keyLifeQuestions(routeGroupsIn(history.scenarios)) ?? [];
+  return [...jobQuestions(history, scenarios), ...ofKeys];
+}
+
+function jobQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
   const ofRoutes = journeyJudgeOf(history.scenarios)?.recoveryQuestions(routeGroupsIn(history.scenarios)) ?? [];
   return [...missingWork(history, scenarios), ...ofRoutes, ...repeatedCalls(scenarios)];
 }
@@ -47,7 +52,7 @@ export function workQuestions(history: RunHistory, scenarios: readonly JudgedWor
 /** With `tables.undecided: inconclusive`, a pass needs their answers. */
 export function workReasons(history: RunHistory, scenarios: readonly JudgedWork[]): readonly string[] {
   if (history.run?.undecided === undefined) return [];
-  return workQuestions(history, scenarios).map(({ name, harms }) => {
+  return jobQuestions(history, scenarios).map(({ name, harms }) => {
     const subject = harms.includes("lost") ? "missing work comes back" : `a job may repeat ${name}`;
     return `Idemproof cannot tell whether ${subject}: answer the question with one of its lines`;
   });

@@ -77,6 +77,12 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["a short link cost no route", "that noise hides no race"],
   ],
   "harness/journeys/earned-ticks.integration": [["after every third error", "after its trial has ended"]],
+  "harness/journeys/trials/life/key-life.integration": [
+    "the times of a contract fail",
+    "the end of a key is judged",
+    "the life of a key in",
+    "a journey's deadlock fails",
+  ],
   "harness/journeys/mocks.integration": [
     ["gets lines with which it passes", "own mock passes", "leaves only that route undecided"],
   ],

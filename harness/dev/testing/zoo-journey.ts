@@ -7,6 +7,8 @@ import { filledIn } from "../../core/placeholder.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 
+/** What the shipped targets respond to their `compensated` request. */
+const SOLD_OUT = 409;
 const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables", "limits"] as const;
 
 /** `needsCall`: it prefers an operation that calls the processor. Resolves to the new target file. Undefined: it has no key, or tests a group. */
@@ -26,9 +28,15 @@ export async function writeJourneyOf(path: string, folder: string, needsCall = f
       request: sent(request ?? {}),
       ...(value && { take: { [name]: { value } } }),
     }));
-    return [...setup, { request: sent(operation.request) }];
+    const { request, large, compensated } = operation;
+    const main = { request: sent({ ...request, headers: { ...request.headers, ...large?.headers } }) };
+    const failing = compensated && {
+      request: sent({ ...request, body: { ...Object(request.body), ...compensated } }),
+      status: SOLD_OUT,
+    };
+    return [...setup, main, ...(failing ? [failing] : [])];
   });
-  const { redeploy: _, ...start } = file.start ?? { directory: "." };
+  const start = file.start ?? { directory: "." };
   const target = {
     ...Object.fromEntries(KEPT.map((key) => [key, file[key]])),
     start: { ...start, directory: resolve(dirname(path), start.directory ?? ".") },

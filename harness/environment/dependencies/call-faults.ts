@@ -55,6 +55,12 @@ export class CallFaults {
   decide: ((call: SeenCall, position: CallPosition) => Promise<Passage>) | undefined;
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
+  readonly #forced = new WeakMap<SeenCall, ProcessorBehaviour>();
+
+  /** For `decide`: how the mock treats this call when it arrives. */
+  force(call: SeenCall, behaviour: ProcessorBehaviour): void {
+    this.#forced.set(call, behaviour);
+  }
 
   /** Says how to treat the next calls of an operation. The cure says whether there was such a call. */
   async instruct(
@@ -88,6 +94,7 @@ export class CallFaults {
 
   /** `isRetried`: an SDK may retry any error of this call by itself. */
   behaviourFor(call: SeenCall, isRetried = false): ProcessorBehaviour | undefined {
+    if (this.#forced.has(call)) return this.#forced.get(call);
     const instruction = [...this.#instructions].find((one) => one.left.length > 0 && this.#isFor(one, call));
     const behaviour = instruction?.left.shift();
     if (instruction === undefined || behaviour === undefined) return undefined;

@@ -28,6 +28,7 @@ export interface Processor extends Disposable {
   /** These are left out if it runs in another process. */
   readonly tap?: CallTap;
   readonly standIn?: StandIn;
+  readonly faults?: CallFaults;
   account(): Promise<Account>;
 }
 
@@ -38,7 +39,7 @@ export async function openProcessor(honoursKeys: boolean, faults: CallFaults): P
   await listenLocally(server);
   const url = `http://${HOST}:${portOf(server)}`;
   const close = (): void => server.close().closeAllConnections();
-  return { url, tap, standIn, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
+  return { url, tap, standIn, faults, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }
 
 /** For `bench` and `load`, whose own process is busy with sending. The reaper stops it. */

@@ -4,6 +4,7 @@ import { byRanks } from "../../core/by-ranks.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
+import { afterFinalFailure } from "./final-failures.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
 import { type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
@@ -25,6 +26,8 @@ const LEVELS = ["failure", "question", "note"] as const;
 
 /** Undefined: none of its clean sequences was played. */
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
+  const failed = trial.end.unknownCall ? undefined : afterFinalFailure(group, trial);
+  if (failed !== undefined) return { ...weighed(failed), response: null };
   const { beforeRepeat } = trial.end;
   const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
   // The mock may have caused whatever is wrong. Its cell asks for the response.

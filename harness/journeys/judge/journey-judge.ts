@@ -22,6 +22,7 @@ import { extended } from "../../judge/extended.ts";
 import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { isRouteGroup } from "../../model/run/route-group.ts";
+import { keyLifeQuestions } from "./key-life-questions.ts";
 import { providerQuestions } from "./provider-doubts.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
@@ -49,6 +50,7 @@ const journeyJudge: JourneyJudge = {
   repeatQuestions: routeQuestions,
   callQuestions: (group) => [...callQuestions(group), ...providerQuestions(group)],
   recoveryQuestions,
+  keyLifeQuestions,
   places: routePlaces,
 };
 

@@ -36,8 +36,8 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "stored-failure",
     level: "note",
-    when: "After a fault, each retry gets a stored failure that is no 409 or 5xx. It is no event, and moved no number and made no call",
-    applies: (found) => isUndone(found) && isStoredFailure(found),
+    when: "After a fault other than a 429, each retry gets a stored failure that is no 409 or 5xx. It is no event, and moved no number and made no call",
+    applies: (found) => isUndone(found) && isStoredFailure(found) && found.trial.fault?.form !== "throttle",
   },
   {
     id: "healed-refusal",

@@ -40,6 +40,8 @@ function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const { trial, explainsResponses } = comparison;
   if (trial.kind === "variation") return replayOfOtherRequest(comparison) ?? sharedProviderKey(comparison);
   if (trial.fault && !hasSuccess(trial)) return lastingRefusal(comparison, isRight);
+  const broken = isRight && trial.end.isStrict && brokenPromise(comparison);
+  if (broken) return broken;
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
   return isRight ? (otherResults(comparison) ?? otherAmount(comparison) ?? serverError(comparison)) : null;
 }
@@ -51,6 +53,17 @@ const TOO_MANY_SUCCESSES: Finding = {
   found: "more requests succeed than if they come one after another",
   expected: "the successes and refusals of one order",
 };
+
+function brokenPromise({ trial: { end } }: Comparison): Finding | null {
+  const facts = { told: "success-and-refusal", work: "equal" } as const;
+  if (end.hasBlindCall) {
+    const found = "the retry repeats a call that is still in flight";
+    return { ...facts, kind: "blind-call", found, expected: "a status query before a second call" };
+  }
+  if (end.decline === undefined || end.responses[0]?.reading !== "refusal") return null;
+  const found = "the client was told of the decline, and its retry was charged";
+  return { ...facts, kind: "several-results", found, expected: "the same decline for each retry" };
+}
 
 function replayOfOtherRequest(comparison: Comparison): Finding | null {
   const { group, trial } = comparison;

@@ -111,7 +111,7 @@ function familyOf({ plan: { kind, steps }, identity }: NamedPlan): string {
 }
 
 function faultIn({ steps: [step] }: TrialPlan): string | undefined {
-  return step?.do === "fail" ? step.fault.id : undefined;
+  return step?.do === "fail" ? (step.fault.form ?? step.fault.id) : undefined;
 }
 
 /** A retry is a repeat too. An expired lease, or a fault beside a duplicate, is a race with that duplicate too. */

@@ -3,7 +3,7 @@
  * service is at work, stops it for a restore, and holds or fails one chosen point.
  */
 
-import type { Passage } from "../../environment/dependencies/call-faults.ts";
+import type { CallFaults, Passage } from "../../environment/dependencies/call-faults.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { until } from "../../environment/until.ts";
@@ -18,6 +18,7 @@ import { JobPace, type Process } from "./job-pace.ts";
 import { OpenWrites } from "./open-writes.ts";
 import { isSamePoint, outlineOf } from "./point-names.ts";
 import { type Polls, tablesOf } from "./polls.ts";
+import { Sweeps } from "./sweeps.ts";
 
 /** A statement or a transaction that is silent for this long is stuck. */
 const STUCK_MS = 2_000;
@@ -26,7 +27,8 @@ const TURN_MS = 500;
 /** Ends the name of a command with which a worker keeps the books of its queue. */
 const OF_QUEUE = " of the queue";
 
-type Action = "go" | "fail" | "cut";
+/** A `deadlock` is for a statement. The last two are for a call. */
+export type Action = "go" | "fail" | "cut" | "deadlock" | "decline" | "throttle";
 type Numbered = NonNullable<HandlerPoint["statement"]>;
 
 export interface Trap {
@@ -55,6 +57,9 @@ export class Gate implements Disposable {
   /** How often a worker has begun to wait in a store for a job. */
   waitsForJobs = 0;
   readonly readTables = new Set<string>();
+  readonly sweeps = new Sweeps();
+  /** While it is set, each call to this place fails, and is counted. */
+  outage: { readonly place: string; failed: number } | undefined;
   readonly #polls: Polls;
   /** The workers of a queue. They may begin a job before its request has a response. */
   readonly #consumers: Set<Process>;
@@ -65,12 +70,12 @@ export class Gate implements Disposable {
   readonly #locking = new Set<HeldSession>();
   readonly #counts = new Map<string, number>();
   #trap: Trap | undefined;
-  #held: HeldSession | SeenCall | undefined;
+  readonly #held = new Set<HeldSession | SeenCall>();
   #pause: { readonly over: Promise<unknown>; isForAll: boolean } | undefined;
   #requests = 0;
   #activeAt = performance.now();
 
-  constructor({ storeProxies, workers, dependencies, broker }: RunningTarget, polls: Polls) {
+  constructor({ storeProxies, workers, dependencies, processor, broker }: RunningTarget, polls: Polls) {
     this.#consumers = new Set(broker ? workers?.all.map(({ name }) => name) : []);
     this.#polls = polls;
     const beside = (workers?.all ?? []).flatMap(({ name, proxy }) => (proxy ? { name, proxy } : []));
@@ -83,7 +88,7 @@ export class Gate implements Disposable {
         const action = await (result
           ? this.#afterStatement(passing, result)
           : this.#beforeStatement(passing, processOf(passing)));
-        return action === "fail" ? "refuse" : action;
+        return action === "go" || action === "cut" || action === "deadlock" ? action : "refuse";
       },
       failed: ({ step }) => {
         if (this.#flights.get(step.session)?.statement) this.touch();
@@ -91,10 +96,11 @@ export class Gate implements Disposable {
         this.#writes.noteFailure(step.session);
       },
     }).begin();
-    if (dependencies) dependencies.faults.decide = (call, position) => this.#atCall(call, position);
+    const faults = dependencies?.faults ?? processor?.faults;
+    if (faults) faults.decide = (call, position) => this.#atCall(call, position, faults);
     this.#stop = () => {
       stop();
-      if (dependencies) dependencies.faults.decide = undefined;
+      if (faults) faults.decide = undefined;
     };
   }
 
@@ -109,15 +115,15 @@ export class Gate implements Disposable {
 
   /** The sessions whose statement is at the store. */
   get sessionsAtWork(): readonly HeldSession[] {
-    return [...this.#flights.keys()].flatMap((one) => ("pid" in one && one !== this.#held ? one : []));
+    return [...this.#flights.keys()].flatMap((one) => ("pid" in one && !this.#held.has(one) ? one : []));
   }
 
   /** What a trap holds does not count. */
   isQuiet(quietMs: number): boolean {
     for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
     for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
-    const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#locking)];
-    const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.job.quietMs;
+    const open = [...this.#flights.keys(), ...(this.#held.size > 0 ? [] : this.#locking)];
+    const leastMs = open.some((one) => !this.#held.has(one)) ? STUCK_MS : this.job.quietMs;
     return this.silentMs >= Math.max(quietMs, leastMs);
   }
 
@@ -127,6 +133,7 @@ export class Gate implements Disposable {
 
   reset(): void {
     this.heard = [];
+    this.outage = undefined;
     this.longestPauseMs = 0;
     this.job.worker = undefined;
     this.#counts.clear();
@@ -203,7 +210,7 @@ export class Gate implements Disposable {
   }
 
   #isTurnOf(process: Process): boolean {
-    if (this.#held !== undefined) return true;
+    if (this.#held.size > 0) return true;
     const isPolling = [...this.#flights.values()].some((one) => one.process !== process && !one.statement);
     return !isPolling && ((this.job.worker ?? process) === process || this.isQuiet(0));
   }
@@ -214,9 +221,10 @@ export class Gate implements Disposable {
     if (flight === undefined) return "go";
     const name = pollNameOf(passing);
     const written = placeWrittenBy(passing, result);
-    if (this.#requests > 0 || this.#held) this.#polls.disturb();
+    if (this.#requests > 0 || this.#held.size > 0) this.#polls.disturb();
     this.#polls.note(name, statement, { ...flight, result: result.result, isUnasked: this.isUnasked && !written });
     if (this.#requests === 0 && rowsIn(result.result) === 0) this.#polls.noteFruitless(name, statement);
+    this.sweeps.note(name, statement, { ...flight, isUnasked: this.#requests === 0 || this.#polls.has(name) });
     if (!this.#polls.isIdle(name, result.result) || this.#writes.has(session)) {
       if (!flight.statement && rowsIn(result.result) !== 0) this.job.worker = flight.process;
       this.#noteStep(flight, name);
@@ -232,14 +240,28 @@ export class Gate implements Disposable {
     return this.#pass(session, flight, true);
   }
 
-  async #atCall(call: SeenCall, position: Position): Promise<Passage> {
+  async #atCall(call: SeenCall, position: Position, faults: CallFaults): Promise<Passage> {
     const [flight, place, isEffect] = [this.#flights.get(call), siteOf(call), call.noun !== null];
-    if (position === "before" || flight === undefined)
-      return (await this.#begin(call, call.worker ?? call.replica ?? 0, place)) === "go" ? "go" : "fail";
+    if (position === "before" || flight === undefined) return this.#beforeCall(call, faults);
     this.#polls.disturb();
     this.#noteStep(flight, place);
     this.#hear(flight, { at: { kind: isEffect ? "call" : "lookup", place }, tables: [], isDurable: isEffect });
     return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
+  }
+
+  async #beforeCall(call: SeenCall, faults: CallFaults): Promise<Passage> {
+    // An ageing writes the state of the mock back, which would erase this call.
+    if (this.#pause?.isForAll) await this.#pause.over;
+    if (this.outage?.place === siteOf(call)) {
+      this.outage.failed += 1;
+      this.#polls.disturb();
+      this.touch();
+      return "fail";
+    }
+    const action = await this.#begin(call, call.worker ?? call.replica ?? 0, siteOf(call));
+    if (action !== "decline" && action !== "throttle") return action === "go" ? "go" : "fail";
+    faults.force(call, { do: action === "decline" ? action : "throttle-before" });
+    return "go";
   }
 
   #begin(source: HeldSession | SeenCall, process: Process, name?: string, outline?: string): Promise<Action> {
@@ -270,13 +292,14 @@ export class Gate implements Disposable {
     let action: Action = "go";
     if (trap && isDue) {
       this.#trap = undefined;
-      this.#held = source;
+      this.#held.add(source);
       action = await (trap.at.isLate ? this.job.heldDuring(() => trap.spring(process)) : trap.spring(process));
-      this.#held = undefined;
+      this.#held.delete(source);
       this.#polls.disturb();
       this.touch();
     }
-    if (isAfter || action !== "go") this.#flights.delete(source);
+    const isAnswered = action === "go" || action === "decline" || action === "throttle";
+    if (isAfter || !isAnswered) this.#flights.delete(source);
     return action;
   }
 

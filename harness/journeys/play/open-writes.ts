@@ -39,6 +39,7 @@ export class OpenWrites {
       tables,
       isDurable,
       isLocking: statement.locks && session.isInTransaction,
+      mayDeadlock: step.faults?.includes("deadlock") === true,
       commits: isDurable ? changed.tables : undefined,
     };
   }

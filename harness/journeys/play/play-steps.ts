@@ -1,12 +1,14 @@
 /** Takes the steps of a trial on a checkpoint. The gate places each hold and each fault. */
 
+import { deferred } from "../../environment/deferred.ts";
 import { until } from "../../environment/until.ts";
 import type { FaultStep } from "../../model/run/fault.ts";
 import type { HandlerFault, HandlerPoint, ObjectStep } from "../../model/run/trial-plan.ts";
 import type { Arm } from "../../runner/faults/placed-fault.ts";
 import { underFault } from "../../runner/trials/handler-fault.ts";
 import type { HeardPoint } from "../trials/plans/route-plans.ts";
-import type { Trap } from "./gate.ts";
+import { outlastJob, retryAfterDecline } from "./final-failures.ts";
+import type { Action, Trap } from "./gate.ts";
 import type { Process } from "./job-pace.ts";
 import type { Play } from "./play.ts";
 import { ANY_TABLE } from "./polls.ts";
@@ -18,6 +20,9 @@ const HOLD_MS = { least: 250, most: 1_300 };
 const BEFORE_KILL_MS = 30;
 /** On a busy machine, late work may come this much later than usual. */
 const LATE_MS = 300;
+
+/** A server notices a closed connection in this time. */
+const AFTER_DISCONNECT_MS = 50;
 
 type StepOf<Kind> = Extract<ObjectStep, { do: Kind }>;
 
@@ -68,7 +73,9 @@ async function overtake(
 export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
   const { tools, target } = play.setting;
   const { trial } = play;
-  const { id, at, isAfter = id === "reply-lost" } = fault;
+  const { id, form, at, isAfter = id === "reply-lost" } = fault;
+  if (fault.isStrict) play.end.isStrict = true;
+  if (form === "disconnect") return disconnectAt(play, member, at);
   const names = trial.namesOf(play.memberOf(member));
   const send = () => play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate });
   if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
@@ -88,7 +95,8 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
       const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
       await strikeAt(process, words, strike);
-      return id === "kill" || id === "reply-lost" ? "cut" : "fail";
+      if (form === "outage") target.gate.outage = { place: at.place, failed: 1 };
+      return actionOf(fault);
     };
     trap = new SetTrap(play, { at, isAfter, spring });
     return trap.disarm;
@@ -97,7 +105,8 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await send();
     isReached = (await trap?.untilSprung()) ?? false;
     await rival.ended;
-    if (!hasDuplicate && play.open.length > 0 && effects() === effectsBefore) play.stoppedAfter = effectsBefore;
+    if (!hasDuplicate && !form && play.open.length > 0 && effects() === effectsBefore)
+      play.stoppedAfter = effectsBefore;
     if (id === "kill") await target.beforeStart();
   };
   // What a process sends when it starts again is no poll.
@@ -116,7 +125,44 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   }
   // A job that was cut short is due again.
   if (at.isLate) target.polls.wrote([ANY_TABLE]);
+  if (isReached && form === "decline") await retryAfterDecline(play, member);
+  if (isReached && form === "outage") await outlastJob(play, member, at.place);
   return isReached;
+}
+
+function actionOf({ id, form }: HandlerFault): Action {
+  if (form === "deadlock" || form === "decline" || form === "throttle") return form;
+  return id === "kill" || id === "reply-lost" ? "cut" : "fail";
+}
+
+/** The client hangs up while its request waits at the point, and retries at once. Then the first request goes on. */
+async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promise<boolean> {
+  const { target, quietMs } = play.setting;
+  const { promise: hangsUp, resolve: hangUp } = deferred();
+  const rival = new Rival(play, member);
+  const spring = async (): Promise<"go"> => {
+    hangUp();
+    await until(() => play.outcomes.length > 0, HOLD_MS.least);
+    target.gate.touch();
+    await until(() => target.isSettled(AFTER_DISCONNECT_MS), HOLD_MS.least);
+    const { length } = target.gate.heard;
+    await rival.run(1);
+    const next = target.gate.heard.slice(length).find((one) => one.at.kind === "lookup" || one.at.place === at.place);
+    if (next?.at.kind === "call") play.end.hasBlindCall = true;
+    return "go";
+  };
+  const trap = new SetTrap(play, { at, isAfter: at.kind === "call", spring });
+  // The handler outlives its client, and its statements are still those of a request.
+  return target.gate.asking(async () => {
+    try {
+      await play.send([member], 0, { hangsUp });
+      return await trap.untilSprung();
+    } finally {
+      trap.disarm();
+      await rival.ended;
+      await target.settle(quietMs + AFTER_DISCONNECT_MS + play.setting.requestOf(member).tookMs);
+    }
+  });
 }
 
 function strikeAt(process: Process, words: string, strike: Parameters<Arm>[0]): Promise<unknown> {

@@ -36,6 +36,8 @@ interface SendOptions {
   readonly isOneReplica?: boolean | undefined;
   readonly isThroughLink?: boolean;
   readonly isFaulted?: boolean;
+  /** The client closes its connection when this resolves. */
+  readonly hangsUp?: Promise<void>;
 }
 
 export interface PlaySetting {
@@ -103,6 +105,8 @@ export class Play {
   }
 
   get hasMetRateLimit(): boolean {
+    // A service may pass on the 429 of its provider.
+    if (this.trial.plan.steps.some((step) => step.do === "fail" && step.fault.form === "throttle")) return false;
     return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
   }
 
@@ -115,15 +119,17 @@ export class Play {
 
   /** Several go at once, to this replica and the next ones. */
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
-    const { target, replicas } = this.setting;
-    const { isOneReplica, isThroughLink = false, isFaulted = false } = options;
+    const { target, tools } = this.setting;
+    const replicas = this.trial.plan.crossesReplicas ? tools.stage.running.urls.length : this.setting.replicas;
+    const { isOneReplica, isThroughLink = false, isFaulted = false, hangsUp } = options;
     await target.untilUp();
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
       const { tookMs, attempt } = this.setting.requestOf(member.name);
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs;
-      return { ...one, attempt: { ...one.attempt, ...attempt }, abortAfterMs, isThroughLink };
+      const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
+      return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink };
     });
     const from = performance.now();
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));

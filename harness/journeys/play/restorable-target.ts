@@ -175,7 +175,7 @@ export class RestorableTarget implements AsyncDisposable {
     // A transaction that the service has left open keeps its locks until the restart. The second write tells any other error.
     const restored = options.restarts ? null : await this.gate.paused(0, write).catch(() => null);
     if (restored !== null) return restored;
-    await this.#restart(write);
+    await this.restart(write);
     return this.gate.paused(QUIET_MS, write);
   }
 
@@ -261,7 +261,7 @@ export class RestorableTarget implements AsyncDisposable {
     const { workers } = this.#stage.running;
     const names = workers?.all.map(({ name }) => name) ?? [];
     await this.#starting(async () => {
-      if (names.length === 0) return this.#restart(async () => undefined);
+      if (names.length === 0) return this.restart(async () => undefined);
       await settleAll(names.map((name) => workers?.kill(name)));
       const before = this.gate.waitsForJobs;
       await settleAll(names.map((name) => workers?.untilBack(name)));
@@ -271,7 +271,7 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   /** A service may read its stores into memory when it starts, so they are written first. */
-  async #restart(meanwhile: () => Promise<unknown>): Promise<void> {
+  async restart(meanwhile: () => Promise<unknown>): Promise<void> {
     const { urls, controls, workers } = this.#stage.running;
     const names = workers?.all.map(({ name }) => name) ?? [];
     await this.#starting(async () => {
@@ -302,7 +302,7 @@ export class RestorableTarget implements AsyncDisposable {
     mayMove: TimeShift["moves"] = () => true,
   ): readonly StoreState[] {
     const moves = (ms: number, site: string): boolean =>
-      Math.abs(ms - atMs) < LEASE_MS_MAX && !this.namedTimes.has(ms) && mayMove(ms, site);
+      Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) && !this.namedTimes.has(ms) && mayMove(ms, site);
     return states.map((state, at) =>
       withShiftedTimes(state, { seconds, since: since.states[at], isDeep: seconds < 0, moves }),
     );

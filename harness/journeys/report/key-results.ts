@@ -7,7 +7,7 @@ import type { Judgement } from "../../judge/judge.ts";
 import { uncheckedRoutes } from "../../judge/unchecked-routes.ts";
 import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
-import { type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
+import { isKeySituation, type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { joinedCells, type ScoreCell } from "../../model/run/scorecard.ts";
 import { columnsOfScenario } from "../../report/operations/scenario-columns.ts";
@@ -19,11 +19,14 @@ const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][numbe
 
 export function withKeyChecks(
   row: ReportedRoute,
-  { restored: { key } }: RouteGroup,
+  { restored: { key, keyLife } }: RouteGroup,
   judgement: Judgement,
 ): ReportedRoute {
   if (key === undefined) return row;
-  const checks = key.checks.map((one) => ({ ...one, situation: situationInWords(one.scenario) }));
+  const measured = Object.entries(keyLife?.checks ?? {}).flatMap(([scenario, seen]) =>
+    isKeySituation(scenario) ? { scenario, ...seen } : [],
+  );
+  const checks = [...key.checks, ...measured].map((one) => ({ ...one, situation: situationInWords(one.scenario) }));
   const scenarios = judgement.scenarios.filter(({ history }) => isKeyCheck(history));
   const broken = scenarios.flatMap(({ findings }) => findings).filter((one) => isBrokenOn(row.route, one));
   const failed = broken.filter((one) => weight(one) === "fail");

@@ -1,5 +1,7 @@
 /** The headline of a failed trial: what happened to a person, on which occasion, and the figures that show it. */
 
+import { spanText } from "../../core/span-text.ts";
+import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -24,6 +26,7 @@ const OF_RESPONSES: Partial<Record<ViolationKind, string>> = {
   "valid-request-refused": "the user cannot finish, because every retry is refused",
   "refused-after-partial-effect": "the user is left with half of the work, and every retry is refused",
   "several-results": "the user got two different results for one key",
+  "blind-call": "the provider was called again without a status query",
   "server-error": "the user got a server error",
 };
 
@@ -72,6 +75,7 @@ function whatHappened(outcome: Outcome): string {
   if (hasPassedLimit(outcome)) return "a user got past a limit";
   if (hasTwoWinners(outcome)) return "both requests succeed where only one may,";
   if (worst && isRefusedAtLimit(outcome.trial)) return `a refused request still changed ${siteOfDifference(worst)}`;
+  if (kind === "several-results" && outcome.trial.end.decline) return "the user was charged by a retry";
   const ofResponse = OF_RESPONSES[kind];
   if (ofResponse !== undefined || worst === undefined) return ofResponse ?? "the user got a wrong response";
   if (worst.change.kind === "call") return ofCall(outcome, worst);
@@ -80,9 +84,12 @@ function whatHappened(outcome: Outcome): string {
 
 function ofCall(outcome: Outcome, { change, side }: StateDifference): string {
   const { dependency } = routeAt(change.place);
+  if (side === "missing" && outcome.trial.fault?.form)
+    return `${despiteSuccess(outcome)}${dependency} never did the work`;
   if (side === "missing") return `${despiteSuccess(outcome)}${dependency} was never called`;
   if (side === "other") return `${dependency} got a wrong value`;
-  if (countIn(outcome, change.place) === 0) return `${dependency} got a call that was not due`;
+  if (countIn(outcome, change.place) === 0 && !isAfterLostKey(outcome))
+    return `${dependency} got a call that was not due`;
   return OF_SECOND_CALLS.find(([path]) => path.test(change.place))?.[1] ?? `${dependency} did the work twice`;
 }
 
@@ -105,7 +112,9 @@ function ofRow(outcome: Outcome, { change, side }: StateDifference): string {
     return side === "extra" ? `the ${name} was deleted` : `${despiteSuccess(outcome)}the ${name} was not deleted`;
   if (side === "missing") return `${despiteSuccess(outcome)}the ${name} was not stored`;
   const once = askedOnce(outcome);
-  return once && countIn(outcome, change.place) > 0 ? `${once}the ${name} was made twice` : `an extra ${name} was made`;
+  return once && (countIn(outcome, change.place) > 0 || isAfterLostKey(outcome))
+    ? `${once}the ${name} was made twice`
+    : `an extra ${name} was made`;
 }
 
 /** Undefined: several requests may rightly take effect. */
@@ -126,6 +135,11 @@ function isDoubled({ change, column, found, due, laterBy }: StateDifference & { 
   return laterBy !== undefined || Math.abs((Number(found) - was) / (Number(due) - was) - 2) < 0.001;
 }
 
+/** The first effect lies before the checkpoint of the trial, or in another database. */
+function isAfterLostKey({ trial: { end, plan } }: Outcome): boolean {
+  return ["retention", "database-crash"].includes(end.identity?.family ?? "") || plan?.crossesReplicas === true;
+}
+
 function countIn({ assessment }: Outcome, place: string): number {
   return assessment.clean.end.changes.filter((one) => one.place === place).length;
 }
@@ -142,6 +156,12 @@ function figuresOf(outcome: Outcome, worst: StateDifference): string {
 
 function occasionOf({ trial, partner, keyUse }: Outcome): string {
   const { kind, fault, end, sent, plan } = trial;
+  const start = plan?.start && "after" in plan.start ? plan.start : undefined;
+  if (end.identity?.family === "database-crash") return "after a crash of the database";
+  if (start?.agedMs !== undefined) return `when its key is ${spanText(start.agedMs)} old`;
+  if (plan?.crossesReplicas) return "after a repeat on another replica";
+  if (plan?.patienceMs !== undefined) return "after a crash, for longer than the promised lease";
+  if (fault?.form) return `after ${FAULT_FORMS[fault.form].occasion}${momentOf(trial)}`;
   if (fault) {
     const isOfRedis = fault.id === "write-refused" && fault.place?.startsWith("redis");
     return `after ${isOfRedis ? "a Redis error" : FAULTS[fault.id]}${momentOf(trial)}`;

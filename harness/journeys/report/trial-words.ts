@@ -1,9 +1,18 @@
 /** Tells a reader what a trial did. The words of its plan identify it in a history, so they cannot change. */
 
+import type { FaultForm } from "../../model/run/fault-form.ts";
 import { faultInWords, pointInWords } from "../../model/run/handler-words.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import type { HandlerFault } from "../../model/run/trial-plan.ts";
 import type { Outcome } from "./outcome.ts";
+
+const OF_FORMS: Readonly<Record<FaultForm, (point: string) => string>> = {
+  deadlock: (point) => `its ${point} ends in a deadlock`,
+  throttle: (point) => `its ${point} gets a 429`,
+  decline: (point) => `its ${point} is declined`,
+  outage: (point) => `its ${point} fails until the job gives up`,
+  disconnect: (point) => `the client disconnects during its ${point}, and retries at once`,
+};
 
 export function triggerInWords({ group, trial, keyUse }: Outcome): string {
   const { route, evidence } = group.restored;
@@ -22,6 +31,7 @@ function failureInWords(fault: HandlerFault, keyRecords: readonly string[]): str
   const { id, at, isAfter, thenKills } = fault;
   const point = pointInWords(at).replace(/\bredis \((\w+)\)/, (_, command) => `Redis (${command.toUpperCase()})`);
   const then = thenKills ? ", and the process is killed before the retry" : "";
+  if (fault.form !== undefined) return OF_FORMS[fault.form](point);
   switch (id) {
     case "response-lost":
       return "the response is lost";

@@ -7,6 +7,8 @@ import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
+import { agedAnew } from "./life/aged-key.ts";
+import { afterCrash } from "./life/lost-key-trials.ts";
 import { tryAll } from "./own-trials.ts";
 import { siblingsOf } from "./requests/siblings.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";
@@ -58,7 +60,9 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
     const { start, story, steps, expects = [] } = plan;
     if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
       await prepareKeyTrials(route, steps.flatMap(membersIn));
-    if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
+    if (start && "hasCrashed" in start) run.plays.checkpoints.set(story, await afterCrash(route));
+    else if (start && "agedMs" in start) run.plays.checkpoints.set(story, await agedAnew(route, start.agedMs));
+    else if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
     else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
     for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
     for (const sequence of expects) await run.plays.of(sequence, plan);

@@ -22,10 +22,11 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
   const ofJob = triesJob ? leasePoints(handler, true, isQuick) : [];
   const { hasQueue } = plays.target.gate;
   const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
+  const { keptMs = Infinity } = facts.keyLife?.forgotten ?? {};
   const pauses = [pauseMs, AGES_MS.lease, ...promised].filter((ms) => ms <= pauseMs).sort((one, other) => other - one);
-  const safeMs = ofRequest.length > 0 ? await longestSafePause(run, pauses) : undefined;
-  if (ofRequest.length > 0 && safeMs === undefined)
-    run.noteGap("lease", "limit", forgottenSoon(facts.route, Math.min(...pauses)));
+  const inRetention = pauses.filter((ms) => ms <= keptMs || promised.includes(ms));
+  const safeMs = ofRequest.length > 0 ? await longestSafePause(run, inRetention) : undefined;
+  if (ofRequest.length > 0 && safeMs === undefined) run.noteGap("lease", "limit", forgottenSoon(Math.min(...pauses)));
   if (ofJob.length > 0 && hasQueue) run.noteGap("lease", "partial", OF_QUEUE);
   if (ofRequest.length + ofJob.length === 0) {
     if (!isHeard(handler)) run.noteGap("lease", "limit", UNHEARD);
@@ -46,17 +47,21 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
   for (const ms of new Set(pauses)) {
     const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
       await one.send([name], 0);
+      await plays.lookBeforeJobs(one);
       await one.ageTo(ms, false);
       await one.send([name], 0);
     });
     await plays.lookBeforeJobs(play);
     const twice = (await plays.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;
-    if (hasSameReading && !run.judge.runsAgain(run.record(), play.record())) return ms;
+    // A job that has not ended yet leaves less than a clean play, and that is no second effect.
+    const [group, trial] = [run.record(), play.record()];
+    const runsAgain = run.judge.runsAgain(group, trial) && run.judge.review(group, trial).hasSurplus;
+    if (hasSameReading && !runsAgain) return ms;
   }
   return undefined;
 }
 
-function forgottenSoon(route: string, pauseMs: number): string {
-  return `no lease of ${route} expired while its owner was held, because even a finished request runs again after ${pauseMs / 1000} s`;
+function forgottenSoon(pauseMs: number): string {
+  return `no lease expired while its owner was held, because even a finished request is no longer replayed after ${pauseMs / 1000} s`;
 }

@@ -9,7 +9,8 @@
  *
  * This file lists the phases, the likeliest first. They form tiers. schedule/ gives each route one phase before any route
  * gets the next, and cures a route that no longer plays clean before the next tier. requests/ makes changed copies of a
- * request, and keys/ checks the promises of a contract. To add a kind of trial, write a `Phase` and list it here.
+ * request, keys/ checks the promises of a contract, and life/ tests how a key ends.
+ * To add a kind of trial, write a `Phase` and list it here.
  */
 
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
@@ -18,6 +19,10 @@ import { noteRepeatLines } from "./journey-lines.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
 import { tryExpiredLeases } from "./lease-trials.ts";
+import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } from "./life/failure-trials.ts";
+import { tryLeaseLength } from "./life/lease-length.ts";
+import { tryDatabaseCrash, tryOtherReplica } from "./life/lost-key-trials.ts";
+import { tryRetention } from "./life/retention-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryLookups } from "./lookup-trials.ts";
 import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
@@ -79,6 +84,13 @@ const DUPLICATES: readonly ListedPhase[] = [
     isBasic: true,
   },
   {
+    title: "repeats on another replica",
+    situation: "retry",
+    play: tryOtherReplica,
+    scenarios: ["retry-after-answer"],
+    isBasic: true,
+  },
+  {
     title: "other payloads",
     situation: "payload",
     play: tryOtherPayloads,
@@ -134,13 +146,32 @@ const ERRORS: readonly ListedPhase[] = [
     scenarios: ["client-network", "client-disconnects"],
     needsFirstEnvironment: true,
   },
-  // The errors show which stored times must not age.
+  { title: "deadlocks", situation: "errors", play: tryDeadlocks, scenarios: ["each-write-refused", "database-errors"] },
+  { title: "throttled calls", situation: "errors", play: tryThrottles, scenarios: ["provider-throttles"] },
+  { title: "declines", situation: "errors", play: tryDeclines, scenarios: ["declined-charge"] },
+  {
+    title: "disconnects",
+    situation: "errors",
+    play: tryDisconnects,
+    scenarios: ["disconnect-during-call", "client-disconnects"],
+  },
+  { title: "jobs that give up", situation: "errors", play: tryOutages, scenarios: ["late-calls-fail"] },
+  // The errors show which stored times must not age. The first environment has had the most time to hear a cleanup.
+  {
+    title: "old keys",
+    situation: "expiry",
+    play: tryRetention,
+    scenarios: ["expired-retention"],
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
   {
     title: "expired leases",
     situation: "lease",
     play: tryExpiredLeases,
     scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],
   },
+  { title: "abandoned keys", situation: "lease", play: tryLeaseLength, scenarios: ["expired-lease"] },
 ];
 
 const KILLS: ListedPhase = {
@@ -151,11 +182,19 @@ const KILLS: ListedPhase = {
   restarts: true,
 };
 
+const DATABASE_CRASHES: ListedPhase = {
+  title: "crashes of the database",
+  situation: "crash",
+  play: tryDatabaseCrash,
+  scenarios: ["database-crash"],
+  restarts: true,
+};
+
 export const TIERS: readonly Tier[] = [
   { title: "repeats and duplicates", phases: DUPLICATES },
   { title: "races between requests", phases: RACES },
   { title: "errors", phases: ERRORS },
-  { title: "kills", phases: [KILLS] },
+  { title: "kills", phases: [KILLS, DATABASE_CRASHES] },
 ];
 
 /** With the earlier tiers, because a route may need them again. `tier`: from 0. */

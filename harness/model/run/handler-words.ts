@@ -1,4 +1,5 @@
 /** The words for a point in a handler, and for a fault there. */
+import { FAULT_FORMS } from "./fault-form.ts";
 import type { HandlerFault, HandlerPoint } from "./trial-plan.ts";
 
 export const ORDINALS = ["first", "second", "third", "fourth"];
@@ -11,8 +12,9 @@ const POINTS = {
   response: "response to",
 };
 
-export function faultInWords({ id, at, isAfter, thenKills }: HandlerFault): string {
+export function faultInWords({ id, form, at, isAfter, thenKills }: HandlerFault): string {
   const point = pointInWords(at);
+  if (form !== undefined) return `${FAULT_FORMS[form].name} its ${point}`;
   if (id === "call-failed") return `a failed ${point}${thenKills ? " and a kill before the retry" : ""}`;
   if (id === "response-lost") return "a lost response";
   if (id === "reply-lost") return `a lost reply to its ${point}`;

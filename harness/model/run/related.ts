@@ -1,6 +1,7 @@
 /** What the trials of a group of related messages left behind. Each trial has an object of its own, or restores a checkpoint. */
 
 import type { GroupKind } from "../target/related.ts";
+import type { FaultForm } from "./fault-form.ts";
 import type { Route } from "./outbound.ts";
 import type { RouteFacts, TrialEnd } from "./route-facts.ts";
 import type { TableRules, WatchGaps } from "./writes.ts";
@@ -103,6 +104,8 @@ export interface RelatedTrial {
   /** For the kind `fault`: the handler of `member` got it once. `place` is the table or the route. */
   readonly fault?: {
     readonly id: "write-refused" | "call-failed" | "kill" | "reply-lost" | "response-lost";
+    /** Only on a checkpoint. */
+    readonly form?: FaultForm;
     readonly member: string;
     readonly place: string;
     /** The route of a call that came right before the fault, or would have come right after it. */

@@ -3,6 +3,7 @@
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { RouteKey } from "./key-checks.ts";
+import type { KeyLife } from "./key-life.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { CellGap, SituationId } from "./scorecard.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
@@ -78,6 +79,7 @@ export interface RouteFacts {
   readonly evidence?: RoleEvidence;
   /** Only for the first request of its route that has a key. */
   readonly key?: RouteKey;
+  readonly keyLife?: KeyLife;
   /** Left out if the journey has no snapshot. One of an earlier release has no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** The target file says `tables.undecided: warn`. */
@@ -137,6 +139,14 @@ export interface TrialEnd {
   readonly mergedCalls?: readonly string[];
   /** A mock could only guess the response to this call, so the trial proves nothing. `line` describes it in the target file. */
   readonly unknownCall?: { readonly site: string; readonly line: string };
+  /** Its call was declined. `changes` were there before any retry. `isTold`: a response with the status of a success admits the failure. */
+  readonly decline?: { readonly changes: readonly StateChange[]; readonly isTold: boolean };
+  /** Its job gave up. `isTold`: the response to a retry admits that. */
+  readonly deadJob?: { readonly isTold: boolean };
+  /** A retry repeated a call that was still in flight, without a status query. */
+  readonly hasBlindCall?: true;
+  /** As in its fault. */
+  readonly isStrict?: true;
   /** As in its plan. */
   readonly expects?: readonly (readonly string[])[];
   /** Its fault or its hold came in the work after the response. */

@@ -8,8 +8,9 @@ export const SITUATIONS = {
   user: { title: "user", meaning: "Another user sends the same key" },
   races: { title: "races", meaning: "The request races with other requests, or events come in another order" },
   errors: { title: "errors", meaning: "A statement or a call fails, or a response is lost, and the client retries" },
-  crash: { title: "crash", meaning: "A process is killed during the request or its job, and the client retries" },
+  crash: { title: "crash", meaning: "A process or the database is killed, and the client retries" },
   lease: { title: "lease", meaning: "A lease or a lock expires while its owner is paused" },
+  expiry: { title: "expiry", meaning: "The key grows old, the cleanup runs, and the request comes again" },
 } as const;
 
 export type SituationId = keyof typeof SITUATIONS;

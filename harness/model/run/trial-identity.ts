@@ -19,6 +19,8 @@ export const TRIAL_FAMILIES = [
   "other-object",
   "other-route",
   "other-request",
+  "retention",
+  "database-crash",
 ] as const;
 
 export type TrialFamily = (typeof TRIAL_FAMILIES)[number];

@@ -1,5 +1,7 @@
 /** What happens to one fresh object, as data. The groups of a target file and Stripe's flows have the same steps. */
+
 import type { SqliteWrite } from "./controls.ts";
+import type { FaultForm } from "./fault-form.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
 
 /** `unknown-type`: no receiver knows the type of the event. `equal-times`: all events have one timestamp. */
@@ -19,7 +21,11 @@ export interface TrialPlan {
   /** The event of the setup that is kept back, until a step delivers it. */
   readonly withheld?: string;
   /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
-  readonly start?: { readonly after: string } | AfterRepeats;
+  readonly start?: AfterRequest | AfterRepeats;
+  /** Only on a checkpoint: for how long its client retries. Default: as the target file says. */
+  readonly patienceMs?: number;
+  /** Only on a checkpoint: its repeat goes to the second replica, although a clean play differs there. */
+  readonly crossesReplicas?: true;
   /** Only on a checkpoint: it waits this long at its end, even if it is right, because a write comes late. */
   readonly waitsMs?: number;
   /** Only on a checkpoint: it fails only now and then, so `again` plays it several times. */
@@ -88,6 +94,13 @@ export interface HandlerPoint {
 export interface HandlerFault {
   readonly id: NonNullable<RelatedTrial["fault"]>["id"];
   readonly at: HandlerPoint;
+  /** Only on a checkpoint. */
+  readonly form?: FaultForm;
+  /**
+   * The owner has promised more than "no harm" for this form: a decline is final, a job that gives up frees its key, or
+   * a retry after a disconnect queries the status before it calls again.
+   */
+  readonly isStrict?: true;
   /** Only for a kill. Default: it comes before the point. */
   readonly isAfter?: boolean;
   /** Only on a checkpoint: its process is killed when it has handled the fault, and before its own retry. */
@@ -112,6 +125,15 @@ export function isOverlap(step: ObjectStep): boolean {
 export interface RaisedAmount {
   readonly field: string;
   readonly times: number;
+}
+
+/** A trial begins after this request of the journey. */
+export interface AfterRequest {
+  readonly after: string;
+  /** So much time has passed since, and the cleanup has run. */
+  readonly agedMs?: number;
+  /** The database has crashed and recovered since. */
+  readonly hasCrashed?: true;
 }
 
 /** A trial begins after so many requests of its kind. */

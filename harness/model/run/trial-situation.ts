@@ -15,6 +15,8 @@ const OF_FAMILIES: Readonly<Record<TrialFamily, SituationId>> = {
   limit: "races",
   order: "races",
   lease: "lease",
+  retention: "expiry",
+  "database-crash": "crash",
   fault: "errors",
   "other-payload": "payload",
   "other-user": "user",
@@ -24,7 +26,7 @@ const OF_FAMILIES: Readonly<Record<TrialFamily, SituationId>> = {
 };
 
 export function situationOfFamily(family: TrialFamily, hasKill: boolean): SituationId {
-  return hasKill ? "crash" : OF_FAMILIES[family];
+  return hasKill && family !== "lease" ? "crash" : OF_FAMILIES[family];
 }
 
 /** Older histories do not store the situation, and the oldest do not store the family either. */

@@ -69,6 +69,25 @@ export const journey = z.strictObject({
     .array(text(/^\//, "a JSON pointer, such as /balance"))
     .optional()
     .describe("The fields in which a replay may have another amount than the first response, such as `/balance`"),
+  retentionMs: z
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      "For how long the service must remember a key. Default: `contract.retentionMs`. Without both, the run asks about a key that is forgotten within ten minutes",
+    ),
+  afterDecline: z
+    .enum(["stored", "released"])
+    .optional()
+    .describe(
+      "`stored`: a retry of a declined payment must not succeed. `released`: it may. Default: `contract.stored.declined`",
+    ),
+  afterFailedJob: z
+    .enum(["stored", "released"])
+    .optional()
+    .describe(
+      "For a 202 whose job has given up. `stored`: a retry may get that 202 again. `released`: it must do the work, or report the failure",
+    ),
   checksContract: z
     .boolean()
     .optional()

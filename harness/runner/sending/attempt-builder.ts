@@ -27,6 +27,8 @@ export interface BuiltAttempt {
   readonly abortAfterMs: number | null;
   /** The time until the client hangs up counts from the moment when the fault at its operation fires. */
   readonly waitsUntilFired: boolean;
+  /** That time counts from the moment when this resolves. */
+  readonly abortSince?: Promise<void>;
   /** It is published to a queue. */
   readonly isMessage: boolean;
   /** It is sent through the link on which faults of the client's network are injected. */

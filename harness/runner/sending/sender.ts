@@ -96,11 +96,12 @@ export class Sender {
     const landings = built.map((one) => expectCalls(this.#stage, one));
     const completions = await renewingBurst(
       sessions,
-      built.map(({ attempt, request, abortAfterMs, waitsUntilFired, isThroughLink, token }, index) => ({
+      built.map(({ attempt, request, abortAfterMs, abortSince, waitsUntilFired, isThroughLink, token }, index) => ({
         login: token === null ? null : attempt.caller,
         replica: attempt.replica,
         request,
         abortAfterMs,
+        ...(abortSince && { abortSince }),
         ...messages[index]?.way,
         ...(isCommand(request) && commandWay(running, request, attempt.replica)),
         ...(waitsUntilFired ? { abortSince: this.#placedFaults.untilFired(attempt.operation) } : {}),

@@ -140,7 +140,9 @@ export class Trial implements RelatedObject {
       reference: this.marker,
       kind,
       ...(story !== undefined && { story }),
-      ...(fault && { fault: { id: fault.id, member, place: fault.at.place, ...beside } }),
+      ...(fault && {
+        fault: { id: fault.id, member, place: fault.at.place, ...(fault.form && { form: fault.form }), ...beside },
+      }),
       words,
       sent: this.#sent,
       refused: Object.fromEntries(refused),

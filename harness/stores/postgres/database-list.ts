@@ -1,5 +1,7 @@
 /** The other databases of a server. */
+
 import type { DatabaseList } from "../further-databases.ts";
+import { renewedSession } from "./renewed-session.ts";
 import { openRestorable } from "./restorable.ts";
 import { withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
@@ -9,9 +11,10 @@ const NAMES = `select datname as name from pg_database
   where datallowconn and not datistemplate and datname !~ 'template$|^template' and datname <> current_database() order by 1`;
 
 export async function openDatabaseList(url: string, signal: AbortSignal): Promise<DatabaseList> {
-  const session = await PostgresSession.open(url, { signal, name: "idemproof-checkpoints" });
+  const session = await renewedSession(() => PostgresSession.open(url, { signal, name: "idemproof-checkpoints" }));
   return {
-    names: async () => (await session.query({ name: "databases", text: NAMES })).rows.map(({ name }) => name),
+    names: async () =>
+      (await (await session.current()).query({ name: "databases", text: NAMES })).rows.map(({ name }) => name),
     open: (name) => openRestorable(withDatabase(url, name), signal),
     [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
   };

@@ -3,6 +3,7 @@
 import type { LockMonitor } from "../../environment/store.ts";
 import type { LockWait } from "../../model/run/lock-wait.ts";
 import { readCatalogue } from "./catalogue.ts";
+import { renewedSession } from "./renewed-session.ts";
 import { PostgresSession } from "./session.ts";
 
 const WAITS = `
@@ -14,14 +15,17 @@ const WAITS = `
   where waiter.datname = current_database() and waiter.wait_event_type = 'Lock'`;
 
 export async function openLockMonitor(url: string, signal: AbortSignal): Promise<LockMonitor> {
-  const session = await PostgresSession.open(url, { signal });
+  const session = await renewedSession(() => PostgresSession.open(url, { signal }));
   return {
     async blockersOf(pid) {
-      const { rows } = await session.query<{ pids: number[] }>("select pg_blocking_pids($1) as pids", [pid]);
+      const { rows } = await (await session.current()).query<{ pids: number[] }>(
+        "select pg_blocking_pids($1) as pids",
+        [pid],
+      );
       return rows[0]?.pids ?? [];
     },
-    catalogue: () => readCatalogue(session),
-    waits: async () => (await session.query<LockWait>(WAITS)).rows,
+    catalogue: () => session.current().then(readCatalogue),
+    waits: async () => (await (await session.current()).query<LockWait>(WAITS)).rows,
     [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
   };
 }

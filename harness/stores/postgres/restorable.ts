@@ -1,7 +1,9 @@
 /** Restores a database in place, while the service keeps its connections. */
+
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
 import { restoringLargeObjects } from "./large-objects.ts";
+import { type RenewedSession, renewedSession } from "./renewed-session.ts";
 import { type RestoredTable, readSchema, type Sequence } from "./restored-schema.ts";
 import { PostgresSession } from "./session.ts";
 import { type Hidden, StateReader } from "./state-reader.ts";
@@ -18,25 +20,28 @@ const NO_PRIVILEGE = "42501";
 const OVERTAKEN = ["40001", "42P01"];
 
 export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore | string> {
-  const session = await PostgresSession.open(url, { signal, name: "idemproof-checkpoints" });
+  const sessions = await renewedSession(() => PostgresSession.open(url, { signal, name: "idemproof-checkpoints" }));
+  const session = await sessions.current();
   try {
     await session.query(SETTINGS);
     // The values that a session of the service has cached would outlive a restore.
     for (const { stored, isCached } of (await readSchema(session)).sequences)
       if (isCached) await session.query(`alter sequence ${stored} cache 1`);
-    return new RestorableDatabase(session);
+    return new RestorableDatabase(sessions, session);
   } catch (error) {
-    await session[Symbol.asyncDispose]();
+    await sessions[Symbol.asyncDispose]();
     if (sqlStateOf(error) !== NO_PRIVILEGE) throw error;
     return "its user may not switch off triggers: use a superuser, or run `grant set on parameter session_replication_role to USER`";
   }
 }
 
 class RestorableDatabase implements RestorableStore {
-  readonly #session: PostgresSession;
-  readonly #reader: StateReader;
+  readonly #sessions: RenewedSession;
+  #session: PostgresSession;
+  #reader: StateReader;
 
-  constructor(session: PostgresSession) {
+  constructor(sessions: RenewedSession, session: PostgresSession) {
+    this.#sessions = sessions;
     this.#session = session;
     this.#reader = new StateReader(session);
   }
@@ -72,11 +77,12 @@ class RestorableDatabase implements RestorableStore {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#reader[Symbol.asyncDispose]();
-    await this.#session[Symbol.asyncDispose]();
+    await this.#sessions[Symbol.asyncDispose]();
   }
 
   async #inTransaction<Value>(work: () => Promise<Value>): Promise<Value> {
     let value: Value | undefined;
+    await this.#followSession();
     await this.#reader.watchLargeTables();
     await tryAgainOn(OVERTAKEN, async () => {
       await this.#session.query("begin isolation level repeatable read");
@@ -84,6 +90,16 @@ class RestorableDatabase implements RestorableStore {
       value = await work().finally(() => this.#session.query("commit"));
     });
     return value as Value;
+  }
+
+  /** A crash empties unlogged tables, and the log of writes is one. So a new reader reads all rows again. */
+  async #followSession(): Promise<void> {
+    const session = await this.#sessions.current();
+    if (session === this.#session) return;
+    await session.query(SETTINGS);
+    await this.#reader[Symbol.asyncDispose]();
+    this.#session = session;
+    this.#reader = new StateReader(session);
   }
 
   #rewriting({ name, stored, source, columns, triggers }: RestoredTable, { removed, added }: Rewrite): string[] {

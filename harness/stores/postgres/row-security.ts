@@ -2,7 +2,9 @@
  * The service gets a superuser, because its migrations may need one. A superuser bypasses even forced row security,
  * which its user in production does not. So the user loses that right while requests run.
  */
+
 import type { RowSecurity } from "../store.ts";
+import { renewedSession } from "./renewed-session.ts";
 import { PostgresSession } from "./session.ts";
 
 const KEEPER = "idemproof_checkpoints";
@@ -43,12 +45,13 @@ export async function openRowSecurity(
     create role ${KEEPER} superuser login password ${own.escapeLiteral(password || KEEPER)}`);
   const keeperUrl = Object.assign(new URL(url), { username: KEEPER }).href;
   // Without the signal, because an interrupted run must give the rights back too.
-  const keeper = await PostgresSession.open(keeperUrl);
-  // No event trigger of the service fires in a replica's session.
-  await keeper.query("set session_replication_role = replica");
+  const keeper = await renewedSession(() => PostgresSession.open(keeperUrl));
   const enforce = async (isOn: boolean): Promise<void> => {
-    await keeper.query(SET_RIGHTS, [username, !isOn]);
-    await keeper.query(FORGET_PLANS);
+    const session = await keeper.current();
+    // No event trigger of the service fires in a replica's session.
+    await session.query("set session_replication_role = replica");
+    await session.query(SET_RIGHTS, [username, !isOn]);
+    await session.query(FORGET_PLANS);
   };
   return {
     tables,

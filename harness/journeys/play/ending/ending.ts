@@ -26,8 +26,8 @@ export function isDisturbed({ trial }: Play): boolean {
 }
 
 /** For how long a client retries. */
-export function patienceMsOf({ setting }: Play): number {
-  return setting.tools.stage.target.file.patienceMs ?? AGES_MS.claim;
+export function patienceMsOf({ setting, trial }: Play): number {
+  return trial.plan.patienceMs ?? setting.tools.stage.target.file.patienceMs ?? AGES_MS.claim;
 }
 
 /** How long interrupted work may need to come back. */

@@ -1,5 +1,6 @@
 /** The name by which known failures tell a trial from the others. Unlike the words of a plan, these names never change. */
 
+import { FAULT_FORMS } from "../../../model/run/fault-form.ts";
 import { hasSecondCredential, type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
 import type { RouteFacts } from "../../../model/run/route-facts.ts";
@@ -25,6 +26,11 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
   if (kind === "variation") return ofKeyUse(keyUseIn({ restored }, { kind, sent }), sent.at(-1) ?? "", restored.route);
   if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
+  if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
+  if (plan.crossesReplicas) return { family: "late-repeat", name: "a repeat on another replica" };
+  if (start && "agedMs" in start) return { family: "retention", name: "a repeat with an old key" };
+  if (start && "hasCrashed" in start)
+    return { family: "database-crash", name: "a repeat after a crash of the database" };
   if (step?.do === "fail") {
     const beside = step.hasDuplicate ? ", after its duplicate" : steps.length > 1 ? ", and two retries at once" : "";
     const name = faultName(step.fault) + beside;
@@ -65,7 +71,8 @@ function ofKeyUse(use: KeyUse | undefined, member: string, route: string): Trial
   }
 }
 
-function faultName({ id, at, isAfter, thenKills }: HandlerFault): string {
+function faultName({ id, form, at, isAfter, thenKills }: HandlerFault): string {
+  if (form !== undefined) return `${FAULT_FORMS[form].name} ${pointName(at)}`;
   switch (id) {
     case "response-lost":
       return "a lost response";

@@ -17,6 +17,8 @@ export interface HeardPoint {
   readonly commits?: readonly string[] | undefined;
   /** Its transaction is still open, and now holds a lock on these tables. */
   readonly isLocking?: boolean;
+  /** It can wait for a lock, so a real server can end it with a deadlock. */
+  readonly mayDeadlock?: boolean;
 }
 
 export interface Handler {
@@ -157,12 +159,12 @@ function errorAt(at: HandlerPoint): HandlerFault {
   return { id: at.kind === "call" || at.kind === "lookup" ? "call-failed" : "write-refused", at };
 }
 
-function faultTrial(member: string, fault: HandlerFault): TrialPlan {
+export function faultTrial(member: string, fault: HandlerFault): TrialPlan {
   return trialOf("fault", [{ do: "fail", member, fault }]);
 }
 
 /** The first two turns of a loop and its last one stand for the others. */
-function sampled(all: readonly HeardPoint[], isQuick: boolean): readonly HeardPoint[] {
+export function sampled(all: readonly HeardPoint[], isQuick: boolean): readonly HeardPoint[] {
   const most = POINTS_MAX[isQuick ? "quick" : "whole"];
   const isLastTurn = (one: HeardPoint) =>
     all.findLast(({ at }) => at.statement?.name === one.at.statement?.name) === one;

@@ -1,5 +1,6 @@
 /** What the history gets about one route of a journey. */
 
+import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
@@ -98,6 +99,7 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
     members: [...new Set([...own.members, ...other.members])],
     restored: {
       ...own.restored,
+      keyLife: joinedLives(other.restored.keyLife, own.restored.keyLife),
       onceBy: { ...other.restored.onceBy, ...own.restored.onceBy },
       requests: { ...other.restored.requests, ...own.restored.requests },
       varyingWith: { ...other.restored.varyingWith, ...own.restored.varyingWith },

@@ -1,0 +1,50 @@
+/** Only the owner knows how long clients retry, and whether a key outlives its failure. One answer covers a journey. */
+import { grouped } from "../../core/grouped.ts";
+import { spanText } from "../../core/span-text.ts";
+import type { Question } from "../../model/run/footprint.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+
+const DAY_MS = 86_400_000;
+
+export function keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[] {
+  const keptMsOf = ({ restored }: RouteGroup): number => restored.keyLife?.forgotten?.keptMs ?? DAY_MS;
+  const all = groups.toSorted((one, other) => keptMsOf(one) - keptMsOf(other)).flatMap(questionsOf);
+  return [...grouped(all, ({ choices }) => choices[0]?.line).values()].map(([first]) => first);
+}
+
+function questionsOf({ restored: { route, journey, keyLife = {} } }: RouteGroup): readonly Question[] {
+  const { forgotten, retriedDecline, deadJob } = keyLife;
+  const choice = (when: string, setting: string) => ({ when, line: `journeys.${journey}.${setting}` });
+  const questions: Question[] = [];
+  if (forgotten?.isAsked)
+    questions.push({
+      name: "the retention of keys",
+      harms: ["twice"],
+      message: `${route} forgets its key within ${spanText(forgotten.withinMs)}, and a repeat then runs again`,
+      choices: [
+        choice("if a client may retry later, such as for a day", `retentionMs: ${DAY_MS}`),
+        choice("if no client retries that late", `retentionMs: ${forgotten.keptMs}`),
+      ],
+    });
+  if (retriedDecline !== undefined)
+    questions.push({
+      name: "a retry after a decline",
+      harms: ["twice"],
+      message: `${route} reports a decline, and its retry then calls ${retriedDecline} with a new provider key`,
+      choices: [
+        choice("if a retry must get the decline again", "afterDecline: stored"),
+        choice("if a retry may charge", "afterDecline: released"),
+      ],
+    });
+  if (deadJob !== undefined)
+    questions.push({
+      name: "a retry after a failed job",
+      harms: ["lost"],
+      message: `the job of ${route} gives up on ${deadJob}. A retry then gets a success, and the work is never done`,
+      choices: [
+        choice("if a retry must do the work", "afterFailedJob: released"),
+        choice("if clients read the job's status, and send a new key", "afterFailedJob: stored"),
+      ],
+    });
+  return questions;
+}

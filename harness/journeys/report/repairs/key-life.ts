@@ -1,0 +1,74 @@
+/** Repairs for the trials that have one likely cause, because the plain repeat and the plain error of their route are right. */
+import type { FaultForm } from "../../../model/run/fault-form.ts";
+import { isAt, isCall } from "../../../report/trace/timeline.ts";
+import type { Repair, Seen } from "./seen.ts";
+
+type Words = Pick<Repair, "id" | "title" | "text">;
+
+const REPAIRS = {
+  deadlock: {
+    id: "restart-transaction",
+    title: "after a deadlock, restart the whole transaction",
+    text: "The database has rolled back all of it. Go back to `begin`, or respond with an error. Repeat nothing that was outside of it.",
+  },
+  throttle: {
+    id: "retry-throttled-call",
+    title: "treat a provider’s 429 as “not yet”, and not as a result",
+    text: "The provider has not executed the call. Store no result under the key, so that a retry makes the call again.",
+  },
+  decline: {
+    id: "store-the-decline",
+    title: "replay a decline as the final response",
+    text: "Check the provider's response before you book the payment. Store a decline with its status, and send it to every retry.",
+  },
+  disconnect: {
+    id: "survive-disconnect",
+    title: "keep the key when its client disconnects",
+    text: "A closed connection does not undo the work. The retry must wait for that work, and get its result.",
+  },
+  outage: {
+    id: "free-key-of-failed-job",
+    title: "free the key of a job that has given up",
+    text: "Let a retry start the job again, or respond with its failure.",
+  },
+  retention: {
+    id: "keep-keys-longer",
+    title: "keep a completed key for the whole retention",
+    text: "The end of its lease must not remove it. Check the condition of the cleanup, and the expiry of the key.",
+  },
+  crash: {
+    id: "durable-keys",
+    title: "detect retries by a record that is as durable as the effect",
+    text: "Memory or an unlogged table loses a key while its effect stays. Keep the key in a logged table.",
+  },
+  replica: {
+    id: "share-keys",
+    title: "keep the keys where every replica sees them",
+    text: "A retry can reach any replica or region. One store must decide about a key for all of them.",
+  },
+  lease: {
+    id: "keep-promised-lease",
+    title: "free an abandoned key within the promised lease",
+    text: "Shorten the lease, or correct `contract.leaseMs`.",
+  },
+} satisfies Record<FaultForm | "retention" | "crash" | "replica" | "lease", Words>;
+
+export function keyLifeRepair(seen: Seen): Repair | undefined {
+  const cause = causeOf(seen);
+  if (cause === undefined) return undefined;
+  const { deeds, statements, trial } = seen;
+  const call = deeds.find((one) => isCall(one) && isAt(one, [trial.fault?.place ?? ""]));
+  const about =
+    call ?? statements.find(({ step }) => step.hasFailed) ?? seen.last.find(({ step }) => step.kind === "write");
+  return { ...REPAIRS[cause], facts: [], about: about?.step };
+}
+
+function causeOf({ trial: { plan, fault, end }, violation }: Seen): keyof typeof REPAIRS | undefined {
+  if (plan?.crossesReplicas) return "replica";
+  if (plan?.patienceMs !== undefined) return violation.harm === "twice" ? undefined : "lease";
+  if (end.identity?.family === "retention") return "retention";
+  if (end.identity?.family === "database-crash") return "crash";
+  // Work that is done twice has the causes that it has after any error.
+  const isUsual = violation.kind === "extra-effect" && fault?.form !== "disconnect" && fault?.form !== "decline";
+  return isUsual || plan?.steps.length !== 1 ? undefined : fault?.form;
+}

@@ -1,0 +1,73 @@
+/** Lets time pass for the key of a request, and waits for the cleanup of the service. */
+
+import { until } from "../../../environment/until.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import type { Checkpoint } from "../../play/checkpoint.ts";
+import { POLL_MS_MAX } from "../../play/restorable-target.ts";
+import type { Sweep } from "../../play/sweeps.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+
+/** Limits for the wait until a statement that deletes comes again. */
+export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
+/** A cleanup may read its rows first, and delete them a moment later. */
+const AFTER_SWEEP_MS = 50;
+
+/** Restores the checkpoint, and resolves to the state `ms` later. `waitMs`: the limit for its cleanup. */
+export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, waitMs: number): Promise<Checkpoint> {
+  const { plays } = route.run;
+  const { target } = plays;
+  const places = placesOfKey(route);
+  await target.restore(from, plays.restoring);
+  // The session of the user must stay valid.
+  const mayMove = (_: number, site: string): boolean =>
+    !plays.keptTimes.has(site) && places.some((place) => site.startsWith(`${place}.`));
+  if (ms > 0) await target.age(target.first, ms, false, mayMove);
+  const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
+  const since = performance.now();
+  const untilSent = async (sweep: Sweep): Promise<void> => {
+    const hasCome = (): boolean => sweep.sentAt > since || plays.tools.stage.signal.aborted;
+    sweep.isOverdue = !(await until(hasCome, sweep.deletes ? waitMs : POLL_MS_MAX));
+  };
+  await Promise.all(sweeps.map(untilSent));
+  if (sweeps.length > 0) {
+    target.gate.touch();
+    await target.settle(AFTER_SWEEP_MS);
+  }
+  return target.checkpoint();
+}
+
+/** The state after the request and its job. In that of the recording, some times have grown older with the run. */
+export async function justCompleted({ run: { plays, name } }: JourneyRoute): Promise<Checkpoint> {
+  const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
+  await plays.send(sequenceTrial("clean", [name]), (play) => play.send([name], 0));
+  await plays.target.jobs.untilDone();
+  await plays.target.settle(plays.quietMs, hasJob ? POLL_MS_MAX : 0);
+  return plays.target.checkpoint();
+}
+
+/** For `again`, whose service may be too young to have shown its cleanup. */
+export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpoint> {
+  await until(async () => (await sweepsOf(route)).length > 0, CLEANUP_MS_MAX.quick, AFTER_SWEEP_MS);
+  return aged(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
+}
+
+/** The statements that may remove or free its key, without the steps of its own work. */
+export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
+  const { plays, name, facts } = route.run;
+  const { gate, polls } = plays.target;
+  const { points } = await plays.of([name]);
+  const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
+  const tables = (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
+  const isStep = (sweep: Sweep): boolean => points.some(({ at }) => at.statement?.name === sweep.name);
+  return gate.sweeps.on(tables).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
+}
+
+/** Each new row may be the record of the key, and each row that comes and goes may be its lock. */
+function placesOfKey({ run: { plays, facts } }: JourneyRoute): readonly string[] {
+  const { changes = [] } = plays.trials[0]?.end ?? {};
+  return [
+    ...changes.flatMap(({ kind, place }) => (kind === "insert" ? place : [])),
+    ...(facts.evidence?.transient ?? []),
+  ];
+}

@@ -1,0 +1,107 @@
+/** The failures for which services have code of their own: deadlocks, 429s, declines, disconnects, and lasting outages. */
+import { routeAt } from "../../../model/run/outbound.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { Play } from "../../play/play.ts";
+import type { JourneyRoute, Phase } from "../journey-route.ts";
+import { type Extent, handlerOf } from "../own-trials.ts";
+import { faultTrial, type HeardPoint, sampled } from "../plans/route-plans.ts";
+import { hasClientKey, noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "./key-life.ts";
+import { claimedPoint } from "./lease-length.ts";
+
+const ACCEPTED = 202;
+const PAYMENT = /charge|pay|capture|debit|transfer|refund|authori[sz]|withdraw/i;
+const NOTICE = /mail|sms|message|notif|event|hook|receipt|track/i;
+const AMOUNT = /amount|cents|total|price/i;
+
+/** A quick run takes the last statement of a keyed request, because a rollback there undoes the most. */
+export const tryDeadlocks: Phase = async (route, extent) => {
+  const { run, request } = route;
+  const all = await pointsOf(route, extent, (one) => one.mayDeadlock === true);
+  const due = extent.isQuick ? all.filter(({ isLate }) => request.onceBy && !isLate).slice(-1) : all;
+  for (const at of due) await run.try(faultTrial(run.name, { id: "write-refused", form: "deadlock", at }));
+};
+
+export const tryThrottles: Phase = async (route, extent) => {
+  const { run } = route;
+  for (const at of await callsOf(route, extent))
+    await run.try(faultTrial(run.name, { id: "call-failed", form: "throttle", at }));
+};
+
+export const tryDeclines: Phase = async (route, extent) => {
+  const { run, request } = route;
+  if (request.onceBy === undefined || request.onceBy === "event") return;
+  const { changes } = (await run.plays.of([run.name])).trial.end;
+  const isDue = ({ place, isLate }: HandlerPoint) =>
+    !isLate && changes.some((one) => one.place === place && isPayment(one));
+  const at = (await callsOf(route, extent)).find(isDue);
+  if (at === undefined) return;
+  const promised = String(settingsOf(route).afterDecline ?? promisesOf(route)?.stored.declined ?? "undocumented");
+  const strict = promised === "stored" && ({ isStrict: true } as const);
+  const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "decline", at, ...strict }));
+  if (played === null) return;
+  const { responses } = played.play.end;
+  const isCharged = await hasAllCalls(route, played.play, at);
+  const statuses = new Set(responses.slice(1).map(({ status }) => status || "no response"));
+  noteCheck(route, "declined-charge", { got: isCharged ? "runs" : [...statuses].join(" or ") });
+  const isReversed = isCharged && responses[0]?.reading === "refusal" && hasClientKey(route);
+  if (!isReversed || promised !== "undocumented" || !standInOf(route, at)?.facts.honoursKeys) return;
+  noteLife(route, { retriedDecline: at.place });
+  noteQuestion(route, "errors", "a retry after a decline is charged");
+};
+
+export const tryDisconnects: Phase = async (route, extent) => {
+  const { run, request } = route;
+  if (request.onceBy === undefined) return;
+  const calls = await pointsOf(route, extent, ({ at }) => at.kind === "call" && !at.isLate);
+  const due = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
+  const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
+  for (const at of extent.isQuick ? due.slice(0, 1) : due)
+    await run.try(faultTrial(run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
+};
+
+/** Only a 202 says that the job is the work. Routes that share a job may still treat its failure differently. */
+export const tryOutages: Phase = async (route, extent) => {
+  const { run, request } = route;
+  if (!hasClientKey(route) || request.response.status !== ACCEPTED) return;
+  const [at] = await pointsOf(route, { ...extent, triesJob: true }, (one) => one.at.kind === "call" && !!one.at.isLate);
+  if (at === undefined || standInOf(route, at)?.facts.atMostOnce) return;
+  const { afterFailedJob } = settingsOf(route);
+  const strict = afterFailedJob === "released" && ({ isStrict: true } as const);
+  const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "outage", at, ...strict }));
+  if (afterFailedJob !== undefined || played?.play.end.deadJob?.isTold !== false) return;
+  if (await hasAllCalls(route, played.play, at)) return;
+  noteLife(route, { deadJob: at.place });
+  noteQuestion(route, "errors", "a retry gets a success for a job that has given up");
+};
+
+async function pointsOf(
+  { run }: JourneyRoute,
+  { isQuick, triesJob }: Extent,
+  isWanted: (point: HeardPoint) => boolean,
+) {
+  const { points } = await handlerOf(run, run.name);
+  const isReachable = ({ at }: HeardPoint) => at.statement && !at.isImplicit && (triesJob || !at.isLate);
+  return sampled(points.filter(isWanted).filter(isReachable), isQuick).map(({ at }) => at);
+}
+
+/** Those over HTTP. */
+async function callsOf(route: JourneyRoute, extent: Extent): Promise<readonly HandlerPoint[]> {
+  return pointsOf(route, extent, ({ at }) => at.kind === "call" && standInOf(route, at)?.file.preset !== "smtp");
+}
+
+function standInOf({ run }: JourneyRoute, { place }: HandlerPoint) {
+  const { dependencies, processor } = run.plays.tools.stage.running;
+  return dependencies?.standIns.find(({ name }) => name === routeAt(place).dependency) ?? processor?.standIn;
+}
+
+function isPayment({ place, cells }: StateChange): boolean {
+  return (
+    !NOTICE.test(place) && (PAYMENT.test(routeAt(place).route) || Object.keys(cells).some((one) => AMOUNT.test(one)))
+  );
+}
+
+async function hasAllCalls({ run }: JourneyRoute, { end }: Play, { place }: HandlerPoint): Promise<boolean> {
+  const countIn = (all: readonly StateChange[]): number => all.filter((one) => one.place === place).length;
+  return countIn(end.changes) >= countIn((await run.plays.of([run.name])).trial.end.changes);
+}

@@ -1,0 +1,97 @@
+/**
+ * Measures for how long an abandoned key blocks its retry. A checkpoint that is taken while the request waits has what
+ * a crash there would leave. So the search needs no kill, and no heartbeat renews the lease meanwhile.
+ */
+import { onceFor } from "../../../core/once-for.ts";
+import { spanText } from "../../../core/span-text.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { Checkpoint } from "../../play/checkpoint.ts";
+import { Play } from "../../play/play.ts";
+import { POLL_MS_MAX, type RestorableTarget } from "../../play/restorable-target.ts";
+import type { JourneyRoute, Phase } from "../journey-route.ts";
+import { effectPoint } from "../keys/key-experiments.ts";
+import { handlerOf } from "../own-trials.ts";
+import { leasePoints } from "../plans/lease-plans.ts";
+import { faultTrial, sequenceTrial } from "../plans/route-plans.ts";
+import { aged } from "./aged-key.ts";
+import { hasClientKey, noteCheck, promisesOf } from "./key-life.ts";
+import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
+
+/** Stored times age in whole seconds. */
+const MARGIN_MS = 1_000;
+
+/** The work of a sweep has ended after so much silence. */
+const SWEEP_MS = 300;
+
+const lastLeaseOf = onceFor((_: RestorableTarget): { bounds?: Bounds } => ({}));
+
+export const tryLeaseLength: Phase = async (route, { isQuick }) => {
+  const { run } = route;
+  if (!hasClientKey(route)) return;
+  const leaveOut = (notChecked: string): void => noteCheck(route, "expired-lease", { notChecked });
+  const { points } = await handlerOf(run, run.name);
+  if (run.plays.restoring.restarts || !points.some(({ commits }) => commits))
+    return leaveOut("Idemproof cannot hear where the service claims its key");
+  const at = await claimedPoint(route);
+  if (at === undefined) return noteCheck(route, "expired-lease", { got: "none" });
+  const abandoned = await checkpointAt(route, at);
+  if (abandoned === undefined) return leaveOut("the stores could not be read while the request held its key");
+  const first = await retryAfter(route, abandoned, 0, 0);
+  if (first.open.length === 0) return noteCheck(route, "expired-lease", { got: "none" });
+  if (first.isHanging && isQuick) leaveOut("each retry waits for the key, so only a whole run measures its lease");
+  else noteCheck(route, "expired-lease", { got: await lengthInWords(route, abandoned) });
+  const leaseMs = promisesOf(route)?.leaseMs;
+  if (typeof leaseMs !== "number") return;
+  const patienceMs = leaseMs + MARGIN_MS;
+  if ((await retryAfter(route, abandoned, patienceMs, POLL_MS_MAX)).open.length === 0) return;
+  const kill = faultTrial(run.name, { id: "kill", at, isAfter: false });
+  await run.try({ ...kill, words: `${kill.words}, and a retry after a lease of ${spanText(leaseMs)}`, patienceMs });
+};
+
+/** The request has committed its claim there, and has not made its effect. Undefined: it commits both together. */
+export async function claimedPoint({ run }: JourneyRoute): Promise<HandlerPoint | undefined> {
+  const held = leasePoints(await handlerOf(run, run.name), false, false).map(({ at }) => at);
+  const effect = await effectPoint(run);
+  return held.find((at) => at === effect) ?? held.find(({ kind }) => kind === "call") ?? held[0];
+}
+
+async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<Checkpoint | undefined> {
+  let taken: Promise<Checkpoint | undefined> | undefined;
+  const spring = (): Promise<"go"> => {
+    // The request may have locked a whole table. The caller reports that.
+    taken = plays.target.checkpoint().catch(() => undefined);
+    return taken.then(() => "go");
+  };
+  await plays.send(sequenceTrial("clean", [name]), (play) => {
+    const disarm = plays.target.gate.arm({ at, isAfter: false, spring });
+    return play.send([name], 0).finally(disarm);
+  });
+  await plays.target.jobs.untilDone();
+  await plays.target.settle(plays.quietMs);
+  return taken;
+}
+
+/** Most retries take over by themselves. Only if none does, each play waits for a sweep. */
+async function lengthInWords(route: JourneyRoute, abandoned: Checkpoint): Promise<string> {
+  const last = lastLeaseOf(route.run.plays.target);
+  for (const waitMs of [0, POLL_MS_MAX]) {
+    const isFree = async (ms: number) => (await retryAfter(route, abandoned, ms, waitMs)).open.length === 0;
+    if (!(await isFree(LONGEST_MS))) continue;
+    last.bounds = await narrowed({ keptMs: 0, withinMs: LONGEST_MS }, isFree, last.bounds);
+    return `≤ ${spanText(last.bounds.withinMs)}`;
+  }
+  return "no end seen";
+}
+
+async function retryAfter(route: JourneyRoute, abandoned: Checkpoint, ms: number, waitMs: number): Promise<Play> {
+  const { plays, name } = route.run;
+  const play = new Play(plays, sequenceTrial("clean", [name]), await aged(route, abandoned, ms, waitMs));
+  await play.send([name], 0);
+  // A sweep may have taken the key over a moment earlier.
+  if (play.open.length > 0 && plays.target.gate.job.worker !== undefined) {
+    await plays.target.settle(SWEEP_MS);
+    await play.send([name], 0);
+  }
+  await plays.lookBeforeJobs(play);
+  return play;
+}

@@ -1,0 +1,12 @@
+/** The special forms of a journey's faults. A service often handles each of them in code of its own. */
+
+/** `name` precedes a point in the name of a trial, so it must never change. `occasion` is for a headline. */
+export const FAULT_FORMS = {
+  deadlock: { name: "a deadlock at", occasion: "a deadlock" },
+  throttle: { name: "a 429 for", occasion: "a provider's 429" },
+  decline: { name: "a decline of", occasion: "a decline" },
+  outage: { name: "a lasting failure of", occasion: "a lasting failure" },
+  disconnect: { name: "a disconnect during", occasion: "a disconnect" },
+} as const;
+
+export type FaultForm = keyof typeof FAULT_FORMS;

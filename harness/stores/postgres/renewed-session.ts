@@ -1,0 +1,30 @@
+/** A session that outlives a crash of its server: after it has ended, its next use opens another one. */
+import type { PostgresSession } from "./session.ts";
+
+export interface RenewedSession extends AsyncDisposable {
+  current(): Promise<PostgresSession>;
+}
+
+export async function renewedSession(open: () => Promise<PostgresSession>): Promise<RenewedSession> {
+  let session: Promise<PostgresSession> | undefined;
+  let isClosed = false;
+  const forget = (): void => {
+    if (!isClosed) session = undefined;
+  };
+  const current = (): Promise<PostgresSession> => {
+    if (session === undefined) {
+      session = open();
+      // The caller gets the error.
+      session.then((opened) => opened.once("end", forget), forget);
+    }
+    return session;
+  };
+  await current();
+  return {
+    current,
+    async [Symbol.asyncDispose]() {
+      isClosed = true;
+      await (await session)?.[Symbol.asyncDispose]();
+    },
+  };
+}
