@@ -64,7 +64,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
       }),
     ...(tables?.undecided === "warn" && { acceptsQuestions: true as const }),
     ...(hasFormToken(request) && { hasFormToken: true as const }),
-    ...(isPlainKey(request, roles) && { isPlainKey: true as const }),
+    ...(request.onceBy === "field" && !request.mayNameObject && { isPlainKey: true as const }),
     ...(file?.volatile && { volatile: file.volatile }),
     ...(answer && { answer }),
     ...(isScheduled && { isScheduled }),
@@ -79,13 +79,6 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
 /** An `init` that fails leaves a snapshot without lines. That must not count as a snapshot of an earlier release. */
 function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
   return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
-}
-
-/** A value that the service stores in a record of keys is a key, whatever its field is called. */
-function isPlainKey({ onceBy, mayNameObject, changes }: JourneyRequest, roles?: JourneyRoles): boolean {
-  return (
-    onceBy === "field" && (!mayNameObject || changes.some(({ place }) => roles?.evidence.keyRecords.includes(place)))
-  );
 }
 
 function isPage({ request, response }: JourneyRequest): boolean {
