@@ -72,6 +72,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
         // The snapshot tells the number of routes before the recording does.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
         await journey.begin(isWanted, (routes) => further.growFor(routes));
+        if (chosen?.routes) journey.lostRoutes = [];
         await new Tiers(journey, isQuick).playAll();
       }
       isDone = !chosen?.isSurvey;

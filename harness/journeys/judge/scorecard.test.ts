@@ -141,3 +141,10 @@ test("a route that no longer plays keeps the run from passing, and leaves the ot
   const { verdict, routes } = judged(route([order()], right(), { lostRoutes: [{ route: "B", reason: "not sent" }] }));
   expect([verdict, ...routes.map(({ result }) => result)]).toEqual(["inconclusive", "pass", "inconclusive"]);
 });
+
+test("a key that has run again only in the clean play of its repeat does not pass", () => {
+  const facts = { ...KEYED, gaps: OTHERS, repeat: { effect: "runs-again", status: 201 } } as const;
+  expect(judged(group({ A201: [order()], "A201 A201": [order(), order()] }, facts, right())).verdict).toBe(
+    "inconclusive",
+  );
+});

@@ -18,7 +18,10 @@ import {
 } from "../../model/run/scorecard.ts";
 import { missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
+import { cleanOf } from "./right-ends.ts";
+import { promisesOnce } from "./roles/roles.ts";
 import { isProved, victimsIn } from "./route-defects.ts";
+import { routeJudge } from "./route-judge.ts";
 import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
 import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
 
@@ -73,7 +76,11 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
     return SITUATION_IDS.map((situation) => ({ situation, state: "limit", reason: "the target file leaves it out" }));
   const played = trialResults(group).map(([trial, result]) => ofTrial(group, trial, result));
   const hasTrial = (situation: SituationId): boolean => played.some((one) => one.situation === situation);
-  const all = [...ofRepeat(group), ...played, ...gapsOf(group).map((gap) => ofGap(gap, hasTrial(gap.situation)))];
+  const all = [
+    ...ofRepeat(group, played),
+    ...played,
+    ...gapsOf(group).map((gap) => ofGap(gap, hasTrial(gap.situation))),
+  ];
   const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
   // An older history does not say why it has no trial.
   const state = group.restored.gaps === undefined ? "limit" : "undecided";
@@ -114,12 +121,17 @@ function gapsOf({ restored: { gaps, missedTrials = [], notTested } }: RouteGroup
 }
 
 /** A route whose repeat is not safe gets no tick for a retry, even if its owner intends that. */
-function ofRepeat(group: RouteGroup): readonly Evidence[] {
+function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evidence[] {
   const situation = "retry";
   const isAsked =
     routeQuestions(group).length > 0 || (callQuestions(group).length > 0 && !group.restored.acceptsQuestions);
   if (isAsked) return [{ situation, state: "undecided", reason: "a question is open", isAsked }];
   const { effect } = repeatOf(group.restored) ?? {};
+  const twice = effect === "runs-again" && promisesOnce(group) && cleanOf(group, [group.name, group.name]);
+  const retries = played.filter((one) => one.situation === situation);
+  const isUnconfirmed = retries.length > 0 && retries.every(({ state }) => state === "pass");
+  if (twice && isUnconfirmed && routeJudge.runsAgain(group, twice))
+    return [{ situation, state: "undecided", reason: "one repeat ran again, and further repeats did not" }];
   if (effect === "runs-again") return [{ situation, state: "limit", reason: "a repeat runs again, as a new request" }];
   return effect === "server-error" ? [{ situation, state: "limit", reason: "a repeat gets a server error" }] : [];
 }

@@ -25,6 +25,7 @@ import {
 
 /** For a quick run of a route that needs a restart before each play. */
 const BURSTS_WITH_RESTARTS = 2;
+const REPEATS_AFTER_SURPLUS = 6;
 
 export interface Extent {
   readonly isQuick: boolean;
@@ -52,7 +53,11 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
 export async function tryRepeat(run: RouteRun): Promise<void> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
-  await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
+  // If the clean play of the repeat has run again, one right trial does not clear it.
+  for (let left = facts.repeat?.effect === "runs-again" ? REPEATS_AFTER_SURPLUS : 1; left > 0; left -= 1) {
+    const played = await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
+    if (played?.review.level !== "right") return;
+  }
 }
 
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {

@@ -81,6 +81,10 @@ export class JourneyRun {
     await this.#routesAmong(all, isWanted);
     this.#waiting = [];
     const playing = [...all.filter((one) => !isWanted(one)), ...this.listed.map(({ request }) => request)];
+    const keyed = all.filter(({ key, request, response }) => key && response.status < 300 && request.method !== "GET");
+    for (const { route } of keyed)
+      if (playing.every((one) => one.route !== route))
+        this.omitted.add(`${route} has a key, but wrote nothing that the run watches, so it got no trial`);
     this.lostRoutes = lostRoutesOf(this.file, all, playing, this.tools.stage.target.updatesSnapshots);
   }
 
