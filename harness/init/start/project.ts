@@ -80,7 +80,7 @@ function withChosenFeatures(service: Service, { dependency = [], env = [] }: Ini
   const [first] = withheld;
   const variables = [...service.variables, ...chosen];
   if (first === undefined) return { ...service, variables };
-  const note = `the code works without ${withheld.map(({ name }) => name).join(", ")}, so init sets no value unless the service fails. To test such a feature, add --env '${first.name}=${first.value}'`;
+  const note = `init sets ${withheld.map(({ name }) => name).join(", ")} only if the service fails without a value. To test such a feature, add --env '${first.name}=${first.value}'`;
   return { ...service, variables, withheld, notes: [...service.notes, note] };
 }
 

@@ -1,12 +1,11 @@
 /** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
 
 import { isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
-import { objectPlans, payloadPlans, usedKeyPlans } from "./keys/payload-plans.ts";
+import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
 import { sharesRow } from "./pair-trials.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
-import { otherFieldsOf } from "./requests/other-fields.ts";
 
 /** A long suite has hundreds of later requests. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
@@ -34,7 +33,7 @@ export const tryOtherPayloads: Phase = async (route) => {
   if (!hasOwnKey(route)) return run.noteGap("payload", "impossible", NO_OWN_KEY);
   const plans = await payloadPlans(route);
   await tryAll(run, plans);
-  const { untried } = await otherFieldsOf(route);
+  const untried = await untriedFields(route, plans);
   if (contract?.fingerprint === "none") run.noteGap("payload", "limit", "the contract does not compare payloads");
   else if (untried.length > 0) {
     const reason = `no other valid value was found for ${untried.join(", ")}. Let the test send one`;

@@ -251,7 +251,7 @@ test("a success without a charge is lost, but a call without a tie accuses no op
 
 test("a write of an operation to an undeclared route prevents a pass, and names the line to add", () => {
   const { run } = judged(retried(), [mail(10, { result: "undeclared" })]);
-  expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('mail: { respond: { "POST /send":')]);
+  expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining("dependencies.mail.respond.POST /send:")]);
 });
 
 test("a read with a parameter that is not modelled prevents a pass, and is not blamed on the service", () => {

@@ -6,7 +6,7 @@ const id = "${id}";
 test.each<[string, string, unknown, unknown?]>([
   ["GET /charges", 'r = get(f"{URL}/charges")\nfound = r.json()["data"]', { data: [] }],
   ["GET /charges", "const [one] = await get(`/charges?ref=${ref}`);", []],
-  ["GET /charges", "const { earlier } = await get(`/charges?ref=${ref}`);", { earlier: [] }],
+  ["GET /charges", "const { earlier } = await get(`/charges?ref=${ref}`);", { earlier: [{ id }] }],
   ["GET /charges", "b = get('/charges')\nb.dig('_embedded', 'charges').first", { _embedded: { charges: [{ id }] } }],
   [
     "GET /wires/*",

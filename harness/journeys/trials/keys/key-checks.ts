@@ -2,7 +2,7 @@
  * Puts each keyed route into the situations of its contract. Their attempts go into the history under the ids of their
  * scenarios, where the invariants of operations judge them. Without a contract, the plays only show what the service does.
  */
-import type { KeyCheck, KeySituation, RouteKey } from "../../../model/run/key-checks.ts";
+import type { KeyCheck, KeySituation, RouteKey, Seen } from "../../../model/run/key-checks.ts";
 import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import { keyAt } from "../../record/once-evidence.ts";
@@ -11,7 +11,7 @@ import { malformedKey, missingKey, similarKeys, suffixedKeys } from "./form-scen
 import { acceptsFreshKey, replays } from "./key-experiments.ts";
 import { placeInWords } from "./key-place.ts";
 import type { KeyedRoute } from "./key-play.ts";
-import type { KeyScenario } from "./key-scenario.ts";
+import { gotAll, type KeyScenario } from "./key-scenario.ts";
 import {
   changedField,
   correctedRequest,
@@ -79,7 +79,7 @@ export class KeyChecks implements Disposable {
       const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
       // An expired token would look like a refusal.
       if ("got" in seen && seen.got.includes("401")) await run.control();
-      checks.push({ scenario: id, ...seen });
+      checks.push({ scenario: id, ...(("notChecked" in seen && seenInTrials(route, scenario)) || seen) });
       const reason = "notChecked" in seen ? seen.notChecked : hasFailed && "a trial of this kind has failed";
       if (isPromised && reason) this.#skipped.set(id, `${route.request.route}: ${reason}`);
     }
@@ -121,6 +121,17 @@ export class KeyChecks implements Disposable {
     if (heading === undefined) throw new Error(`there is no scenario ${id}`);
     return heading;
   }
+}
+
+/** A trial may have reached the situation on another checkpoint. A promise needs more than that, so it stays unchecked. */
+function seenInTrials({ run, contract }: JourneyRoute, scenario: KeyScenario): Seen | undefined {
+  if (contract !== undefined && scenario.isPromised(contract)) return undefined;
+  const trials = run.trials.filter(
+    ({ kind, end }) => kind === "variation" && end.identity?.family === scenario.families?.[0],
+  );
+  return trials.length === 0
+    ? undefined
+    : gotAll(trials.map(({ end }) => String(end.responses.at(-1)?.status || "no response")));
 }
 
 /** The id of an event counts as a key only if the contract says so. */

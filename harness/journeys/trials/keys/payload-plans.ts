@@ -1,15 +1,18 @@
 /** The trials in which a used key comes with another payload, for another object, or on another route. */
+
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import type { Start } from "../../play/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { changed, fieldsOf } from "../../record/exact-request.ts";
+import { changed, fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { isShared, type JourneyRoute, join, laterThan } from "../journey-route.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
-import { furtherObjects } from "../requests/further-objects.ts";
+import { furtherObjects, makerOf } from "../requests/further-objects.ts";
 import { effectAlone } from "../requests/lone-effect.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";
 import { nudged } from "../requests/other-values.ts";
-import { copyOf, haveOneUser, withCredentialsOf, withKey, withUsedKeys } from "../requests/variants.ts";
+import { copyOf, haveOneUser, withCredentialsOf, withUsedKeys } from "../requests/variants.ts";
 
 /** A long suite sends a route hundreds of bodies. */
 const BODIES_MAX = 3;
@@ -19,19 +22,32 @@ export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialP
   const { request, contract } = route;
   const { name } = request;
   const kind = contract?.fingerprint === "none" ? "repeat" : "variation";
-  const planOf = (one: FixedRequest): TrialPlan => {
+  const planOf = (one: FixedRequest, from: Start = {}): TrialPlan => {
     const sent = [name, join(route, one)];
     // A key in a field may be unique only together with another field.
-    return sequenceTrial(kind, sent, { expects: request.onceBy === "header" ? [[name]] : [[name], sent] });
+    return sequenceTrial(kind, sent, { ...from, expects: request.onceBy === "header" ? [[name]] : [[name], sent] });
   };
-  const plans = (await otherFieldsOf(route)).requests.map(planOf);
+  const plans = (await otherFieldsOf(route)).requests.map((one) => planOf(one));
   for (const { donor, other } of otherBodies(route)) {
     const effect = await effectAlone(route, other);
     if (effect === "other") plans.push(planOf(other));
     const isOfSameObject = donor.request.path === request.request.path;
     if (effect === "refused" && isOfSameObject && kind === "variation") plans.push(...inPlaceOf(route, donor, other));
   }
-  return plans;
+  // The id of an object that the test has made needs a second such object.
+  const untried = await untriedFields(route, plans);
+  const id = untried.length > 0 ? makerOf(route)?.id : undefined;
+  const otherField = untried.find((field) => id !== undefined && fieldsOf(request.request).get(`/${field}`) === id);
+  const made = otherField === undefined ? undefined : await forNewObject(route);
+  if (made === undefined || made.request.path !== request.request.path) return plans;
+  return [...plans, planOf({ ...copyOf(request, `with another ${otherField}`, made.request), otherField }, made.from)];
+}
+
+/** The fields for which none of these plans has another valid value. */
+export async function untriedFields(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<readonly string[]> {
+  const members = plans.flatMap(({ steps }) => steps.flatMap(membersIn));
+  const tried = members.map((member) => route.run.plays.requestOf(member).otherField);
+  return (await otherFieldsOf(route)).untried.filter((field) => !tried.includes(field));
 }
 
 /** The keys of earlier requests come with this one. */
@@ -42,7 +58,7 @@ export function usedKeyPlans(route: JourneyRoute): readonly TrialPlan[] {
 
 /** The same body and key, with another id in the path. The object is from the journey, a new one, or the next by its id. */
 export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { request, run } = route;
+  const { request } = route;
   const {
     name,
     request: { path },
@@ -60,13 +76,20 @@ export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPl
   for (const [index, other] of [...donors.slice(0, 1).map((one) => one.request.path), next].entries())
     if ((await effectAlone(route, { ...copyAt(other), name: `${name} for object ${index + 2}` })) === "other")
       return [planOf(other)];
-  const series = run.plays.restoring.restarts ? null : await furtherObjects(route, 2);
-  const made = series?.nth(2);
-  if (series && made && made.request.path !== path) {
-    const { play, trial } = await run.plays.of([join(route, made)], series.from);
-    if (play.open.length === 0 && hasEffect(route, trial.end)) return [planOf(made.request.path, series.from)];
-  }
+  const made = await forNewObject(route);
+  if (made && made.request.path !== path) return [planOf(made.request.path, made.from)];
   return donors.slice(-1).flatMap((donor) => inPlaceOf(route, donor, copyAt(donor.request.path)));
+}
+
+/** The request with its key, for an object that is made as its own one was. Undefined: that has no effect. */
+async function forNewObject(route: JourneyRoute) {
+  const { request, run } = route;
+  const series = run.plays.restoring.restarts ? null : await furtherObjects(route, 2);
+  if (series === null) return undefined;
+  const [made, { from }] = [series.nth(2), series];
+  const { play, trial } = await run.plays.of([join(route, made)], from);
+  if (play.open.length > 0 || !hasEffect(route, trial.end)) return undefined;
+  return { request: withReplaced(made.request, made.key ?? "", request.key ?? ""), from };
 }
 
 /** One for each set of fields in which they differ from the request. */
@@ -74,13 +97,13 @@ function otherBodies(route: JourneyRoute) {
   const { request } = route;
   const own = fieldsOf(request.request);
   const byFields = siblingsIn(route).flatMap((donor) => {
-    const keyed = withKey(donor, "", request.key ?? "").request;
+    const keyed = withReplaced(donor.request, donor.key ?? "", request.key ?? "");
     const copy = changed(withCredentialsOf(request, keyed), { path: request.request.path });
     const theirs = fieldsOf(copy);
     const fields = [...new Set([...own.keys(), ...theirs.keys()])].filter((one) => own.get(one) !== theirs.get(one));
-    return fields.length === 0 ? [] : [[String(fields), { donor, copy }] as const];
+    return fields.length === 0 ? [] : [[String(fields), { donor, copy, fields }] as const];
   });
-  return [...new Map(byFields).values()].slice(0, BODIES_MAX).map(({ donor, copy }, index) => ({
+  return [...new Map(byFields).values()].slice(0, BODIES_MAX).map(({ donor, copy, fields }, index) => ({
     donor,
     other: {
       ...copyOf(
@@ -88,7 +111,7 @@ function otherBodies(route: JourneyRoute) {
         `with another body${index > 0 ? ` (${index + 1})` : ""}`,
         copy,
       ),
-      otherField: "body",
+      otherField: fields.length === 1 ? String(fields).slice(1) : "body",
     },
   }));
 }

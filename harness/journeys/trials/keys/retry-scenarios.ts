@@ -13,6 +13,7 @@ import { gotAll, isDocumented, type KeyScenario, onlyForOperations } from "./key
 const HOLDS_MAX = 3;
 /** Without a statement to hold, only a burst can meet the first request. */
 const BURST = 4;
+const REPLAY = "replay";
 /** Values that make an idempotency layer skip its work, if the contract names none. */
 const FORGED_VALUES = ["true", "force"];
 
@@ -46,15 +47,17 @@ export const otherSpelling: KeyScenario = {
     const payload = { kind: "spelling", name: "reordered" } as const;
     const reordered = await retried(route, {}, [{ request: changed(request, { body }), payload }]);
     const decimal = withDecimalPoint(text);
-    if (decimal === undefined) return { got: `reordered: ${shortly(reordered)}` };
+    if (decimal === undefined)
+      return shortly(reordered) === REPLAY ? reordered : { got: `reordered: ${shortly(reordered)}` };
     // A typed language may refuse 10.0 as invalid, so no contract judges it.
     const other = await retried(unjudged(route), {}, [{ request: changed(request, { body: Buffer.from(decimal) }) }]);
+    if ([reordered, other].every((one) => shortly(one) === REPLAY)) return reordered;
     return { got: `reordered: ${shortly(reordered)}; 10.0 for 10: ${shortly(other)}` };
   },
 };
 
 function shortly(seen: Seen): string {
-  return "got" in seen ? seen.got.replace("the first response", "replay") : seen.notChecked;
+  return "got" in seen ? seen.got.replace("the first response", REPLAY) : seen.notChecked;
 }
 
 export const longResponse: KeyScenario = {

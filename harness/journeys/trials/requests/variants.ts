@@ -88,7 +88,7 @@ function namedRows({ request, before, settled }: JourneyRequest): readonly { pla
   );
 }
 
-export function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
+function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
   return { ...copyOf(one, words, withReplaced(one.request, one.key ?? "", key)), key };
 }
 
