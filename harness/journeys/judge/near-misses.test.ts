@@ -129,6 +129,12 @@ const CASES: Record<string, readonly Case[]> = {
     repeated([order(), mail(), mail()]),
     retried([order()]),
   ),
+  "paused-before-call": on(
+    keyed([order(), mail()], { keylessCalls: { [mail().place]: {} } }),
+    retried([order(), mail(), mail()], { callsAfterPause: [mail().place] }),
+    retried([order(), order(), mail(), mail()], { callsAfterPause: [mail().place] }),
+    retried([order(), mail(), mail()]),
+  ),
   healed: on(keyed([order(), paid]), retried([order()], { healedBy: "B" }), retried([order()])),
   "older-snapshot": under(
     played("A201", [order()], FAULT),

@@ -2,6 +2,7 @@
 
 import { spanText } from "../../core/span-text.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
+import { hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -40,6 +41,8 @@ const OF_SECOND_CALLS = [
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
   if (kind === "not-refused") return ofUsedKey(outcome);
+  if (hasSecondCredential(trial) && worst)
+    return "the request ran again when its user retried with a second credential";
   if (kind === "shared-provider-key") return "the provider acted only for the first of two users who sent the same key";
   const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";
   return `${whatHappened(outcome)} ${occasionOf(outcome)}${repeat}${worst ? ` (${figuresOf(outcome, worst)})` : ""}`;

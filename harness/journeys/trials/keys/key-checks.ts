@@ -19,17 +19,7 @@ import {
   otherPayload,
   otherPayloadInFlight,
 } from "./payload-scenarios.ts";
-import {
-  afterDecline,
-  afterFailure,
-  inFlight,
-  internalHeaders,
-  lease,
-  longResponse,
-  otherSpelling,
-  retention,
-  retry,
-} from "./retry-scenarios.ts";
+import { afterFailure, inFlight, internalHeaders, longResponse, otherSpelling, retry } from "./retry-scenarios.ts";
 import { otherCaller, otherQuery, otherRoute } from "./scope-scenarios.ts";
 
 const SCENARIOS: readonly KeyScenario[] = [
@@ -37,7 +27,7 @@ const SCENARIOS: readonly KeyScenario[] = [
   ...[otherPayload, otherPayloadInFlight, changedField, correctedRequest, invalidAtOnce],
   ...[missingKey, malformedKey, similarKeys, suffixedKeys],
   ...[otherCaller, otherRoute, otherQuery],
-  ...[afterFailure, afterDecline, lease, retention],
+  afterFailure,
 ];
 
 export class KeyChecks implements Disposable {

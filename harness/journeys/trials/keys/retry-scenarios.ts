@@ -7,7 +7,7 @@ import { internalHeader } from "../../../runner/sending/attempt-headers.ts";
 import { bodyTextOf, changed, headersOf } from "../../record/exact-request.ts";
 import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
 import { type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
-import { gotAll, isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
+import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";
 
 /** A hold before the claim of the key shows nothing, so the next point is tried. */
 const HOLDS_MAX = 3;
@@ -107,24 +107,6 @@ export const afterFailure: KeyScenario = {
     });
   },
 };
-
-export const afterDecline = onlyForOperations(
-  "declined-charge",
-  ({ stored }) => isDocumented(stored.declined),
-  "a journey declines no call",
-);
-
-export const lease = onlyForOperations(
-  "expired-lease",
-  ({ leaseMs }) => isDocumented(leaseMs),
-  "a journey only checks that a key becomes free within `patienceMs`",
-);
-
-export const retention = onlyForOperations(
-  "expired-retention",
-  ({ retentionMs }) => isDocumented(retentionMs),
-  "a journey does not wait until a key expires",
-);
 
 /** The other request comes while the first one is in flight. */
 export async function meetInFlight(route: KeyedRoute, other: Sent): Promise<Seen> {
