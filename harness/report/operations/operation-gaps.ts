@@ -20,7 +20,7 @@ const OF_SOURCES: readonly (SkipKind | undefined)[] = [
   "no-calls",
 ];
 
-const OF_KEYS: readonly string[] = ["payload", "user", "expiry"];
+const OF_KEYS: readonly SituationId[] = ["payload", "user", "expiry"];
 const NEEDS_FILE = "what needs a target file, such as a database error or a second user → idemproof init";
 
 /** It was skipped, or it passed without the check that it is for. */

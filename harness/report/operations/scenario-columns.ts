@@ -3,7 +3,7 @@
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import { SITUATION_IDS, type SituationId } from "../../model/run/scorecard.ts";
 
-type ByColumn = Readonly<Record<string, readonly string[]>>;
+type ByColumn = Readonly<Record<SituationId, readonly string[]>>;
 
 const AT_A_PHASE = [
   "fault-before-claim",
@@ -99,7 +99,7 @@ const EARNING: ByColumn = {
 };
 
 /** They can fail their cell. They earn it no tick, because they do not bring about its situation. */
-const RELATED: ByColumn = {
+const RELATED: Partial<ByColumn> = {
   retry: [
     "changed-fingerprint-algorithm",
     "forged-internal-headers",
@@ -115,12 +115,12 @@ const RELATED: ByColumn = {
 };
 
 export function scenariosThatEarn(column: SituationId): readonly string[] {
-  return EARNING[column] ?? [];
+  return EARNING[column];
 }
 
 /** Empty for a scenario that is not listed, such as a batch of `fuzz`. */
 export function columnsOfScenario(id: string): readonly SituationId[] {
-  return SITUATION_IDS.filter((column) => EARNING[column]?.includes(id) || RELATED[column]?.includes(id));
+  return SITUATION_IDS.filter((column) => EARNING[column].includes(id) || RELATED[column]?.includes(id));
 }
 
 export function columnOfFault(fault: string): SituationId {

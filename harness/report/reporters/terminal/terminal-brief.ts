@@ -65,8 +65,9 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const details = detailLines(report, colors);
   // The line about what was watched takes one.
   const free = PASS_LINES_MAX - 1 - [titles, remarks, end].flat().length;
-  const isTight = result === "pass" && card.footnotes.length > free;
-  const footnotes = isTight ? packedFootnoteLines(card) : footnoteLines(card, LINE_CHARACTERS_MAX);
+  const packed = packedFootnoteLines(card);
+  const isTight = result === "pass" && card.footnotes.length > free && packed.length <= free;
+  const footnotes = isTight ? packed : footnoteLines(card, LINE_CHARACTERS_MAX);
   const room = free - footnotes.length;
   const shown =
     result === "pass"

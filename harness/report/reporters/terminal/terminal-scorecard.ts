@@ -10,7 +10,7 @@ const MARGIN = 4;
 /** A name may reach below the first heading, whose marks stand in its middle. */
 const OVERLAP = 2;
 /** A longer result of a key must not push its routes off the screen. */
-const RESULT_CHARACTERS_MAX = 36;
+const RESULT_CHARACTERS_MAX = 40;
 
 /** With `--verbose`, which has no limit for its lines. */
 const NAME_CHARACTERS_MAX = 56;
