@@ -1,6 +1,8 @@
 /** Plays a trial again that has looked wrong. A defect may show only now and then, so one right play does not clear it. */
+
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { HeardPoint } from "../trials/plans/route-plans.ts";
 import { isWrong } from "./ending/ending.ts";
 import type { Played, TrialPlayer } from "./trial-player.ts";
 
@@ -11,10 +13,20 @@ const PLAYS_MAX = { burst: 8, other: 6, recipe: 2 };
 export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: Played): Promise<Played | null> {
   const most = PLAYS_MAX[plan.kind === "at-once" ? "burst" : first || plan.isIntermittent ? "other" : "recipe"];
   const right: Played[] = [];
+  let hasAwaitedTimers = false;
+  // A surplus may be the late write of another trial. A further such write must not confirm it.
+  const awaitTimers = async (): Promise<void> => {
+    if (!hasAwaitedTimers) await player.awaitTimers();
+    hasAwaitedTimers = true;
+  };
   for (let left = most; left > 0; left -= 1) {
     const isIntermittent = first !== undefined && right.length > 0;
     const second = await player.play(isIntermittent ? { ...plan, isIntermittent } : plan, true);
     if (second === null) continue;
+    if (left > 1 && !hasAwaitedTimers && (await hasUnusualLateWrite(player, second))) {
+      await awaitTimers();
+      continue;
+    }
     if (isWrong(second.review)) {
       if (isIntermittent) second.play.end.frequency = { failed: 2, tries: right.length + 2 };
       return second;
@@ -23,10 +35,20 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
     // A race gets one more chance to take another course.
     const isEnough = plan.kind === "fault" || (plan.kind !== "at-once" && right.length > 1);
     if (isEnough && (first ? hasRecovered(second, first.review) : !plan.isIntermittent)) break;
-    // The surplus may be a late write of another trial. A further one must not confirm it.
-    if (right.length === 1 && first?.review.hasSurplus && plan.kind !== "at-once") await player.awaitTimers();
+    if (first?.review.hasSurplus && plan.kind !== "at-once") await awaitTimers();
   }
   return right.at(-1) ?? null;
+}
+
+/** Call it right after the play. It has a surplus, and something wrote without a request although the route has no job. */
+async function hasUnusualLateWrite(
+  { route: { plays, name } }: TrialPlayer,
+  { play, review }: Played,
+): Promise<boolean> {
+  const { heard, job } = plays.target.gate;
+  const isLate = ({ at, isDurable }: HeardPoint) => at.isLate && isDurable;
+  const mayBeStray = isWrong(review) && review.hasSurplus && !play.trial.plan.waitsMs;
+  return mayBeStray && job.worker === undefined && heard.some(isLate) && !(await plays.of([name])).points.some(isLate);
 }
 
 /** The second play went through the state in which the first one had ended, and became right during its longer waits. */

@@ -68,7 +68,10 @@ async function trace(sighting: Sighting, witness: RouteRun, runs: readonly Route
   if (cause !== undefined) {
     const seconds = Math.ceil(waitMsOf(suspects) / 1000);
     const played = await cause.run.try(
-      endingWith({ ...cause.plan, waitsMs: 1000 * seconds }, `, and a wait of ${seconds} s`),
+      endingWith(
+        { ...cause.plan, phrases: [cause.plan.words], waitsMs: 1000 * seconds },
+        `, and a wait of ${seconds} s`,
+      ),
     );
     // A correct service may retry its work late, which does harm only on the checkpoint of another play.
     if ((played && isWrong(played.review)) || (await shows(suspects))) return true;
