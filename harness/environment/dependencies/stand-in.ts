@@ -60,7 +60,7 @@ export class StandIn {
     this.file = file;
     this.#preset = preset ?? (file.preset === undefined ? NO_PRESET : PRESETS[file.preset](file));
     this.keyPlace = declaredKeyOf(file) ?? this.#preset.key;
-    this.lookups = new Lookups(file);
+    this.lookups = new Lookups(file, this.#preset !== NO_PRESET);
     this.#log = log;
     this.#faults = faults;
   }

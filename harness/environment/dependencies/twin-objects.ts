@@ -65,7 +65,7 @@ export async function replyOfTwin(
 /** The service has chosen this name for an object that it created, so the twin can have another one. */
 function isReference({ effects }: OwnServer, name: string): boolean {
   const first = effects.find(({ names }) => names.has(name));
-  return DISTINCT_ID.test(name) && first !== undefined && first.subject.references.includes(name);
+  return DISTINCT_ID.test(name) && first?.subject.references.includes(name) === true;
 }
 
 /** By JSON pointer. */

@@ -27,11 +27,14 @@ export class Lookups {
   /** Set while checkpoints are taken. */
   onGuess: ((guess: GuessedReply) => void) | undefined;
   readonly #file: DependencyFile;
+  readonly #hasPreset: boolean;
   readonly #hasFinds: boolean;
   /** The kinds of objects that calls have created in any play. */
   readonly #nouns = new Set<string>();
 
-  constructor(file: DependencyFile) {
+  /** A preset keeps its own objects. */
+  constructor(file: DependencyFile, hasPreset: boolean) {
+    this.#hasPreset = hasPreset;
     this.#file = file;
     this.#hasFinds = Object.values(file.respond ?? {}).some(({ finds }) => finds !== undefined);
   }
@@ -45,7 +48,7 @@ export class Lookups {
     const isAligned = pattern.split("/").length === route.split("/").length && !/^\w+ \/\*$/.test(pattern);
     const find = () => this.objects.find(termsOf(isAligned ? pattern : route, call.request, call.fields));
     if (response?.finds !== undefined) return { route, noun: null, execute: () => answered(response, find()) };
-    const isOfOthers = handler?.isForwarded || (this.#file.preset !== undefined && declared === undefined);
+    const isOfOthers = handler?.isForwarded || (this.#hasPreset && declared === undefined);
     if (handler !== null && isOfOthers) return handler;
     const isGuess = handler === null || isDeepStrictEqual(declared?.body, GUESSED_BODY);
     const mayAsk = handler === null || handler.noun === null || (isGuess && pattern === "POST /*");
