@@ -7,7 +7,7 @@ import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run/run-size.t
 import { partsAt } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
-import { several } from "../terminal/repeatable-options.ts";
+import { collect, several } from "../terminal/repeatable-options.ts";
 import { durationMs, upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, upTo } from "./options/options.ts";
@@ -31,6 +31,7 @@ export function fuzzCommand(): Command {
       "how long to search, such as 30s or 10m; shrinking can add a minute (default: 2m)",
       durationMs,
     )
+    .option("--route <text>", "test only this route, such as 'POST /orders/:id/ship' or /ship (repeatable)", collect)
     .option("--seed <number>", "seed for the sequences (default: a new one, which the report names)", upTo(SEED_MAX, 0))
     .option(
       "--concurrency <number>",

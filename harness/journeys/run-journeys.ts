@@ -1,6 +1,7 @@
 /** Tests each journey of the target file: records it, runs the trials of its routes, and writes them to the history. */
 
 import { addAbortListener } from "node:events";
+import type { JourneyFuzz } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
 import { TrialTraces } from "../runner/trace/trial-traces.ts";
 import type { RelatedStep } from "../runner/trials/related/group-run.ts";
@@ -48,7 +49,10 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     const records = () =>
       journey.listed.map((route) =>
         orBareRecord(route.run, () =>
-          withQuestionedLines(traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey)), route.run),
+          withQuestionedLines(
+            traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey && !chosen?.fuzz)),
+            route.run,
+          ),
         ),
       );
     let isSaved = false;
@@ -68,6 +72,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     try {
       if (chosen?.isSurvey) await survey(journey);
       else if (only) await playRecipe(journey, only, stage);
+      else if (chosen?.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
       else {
         // The snapshot tells the number of routes before the recording does.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
@@ -99,6 +104,17 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
 async function survey(journey: JourneyRun): Promise<void> {
   await cureByRestarts(journey, await journey.record(() => true));
   compareWithSnapshot(journey.routes.values(), journey.file);
+}
+
+/** The journeys that are left share the remaining time equally. */
+async function fuzz(journey: JourneyRun, whole: JourneyFuzz, isWanted: (request: JourneyRequest) => boolean) {
+  // Other commands need not load fast-check.
+  const { JourneySearch } = await import("./trials/fuzz/journey-search.ts");
+  const names = Object.keys(journey.tools.stage.target.file.journeys ?? {});
+  const [now, left] = [performance.now(), names.length - names.indexOf(journey.name)];
+  const share = { ...whole, endsAt: now + (whole.endsAt - now) / left, leastMs: whole.leastMs / names.length };
+  await journey.begin(isWanted, () => undefined);
+  await new JourneySearch(journey, share).playAll();
 }
 
 function noWriter(journey: string, { unrestored }: RestorableTarget): TestFailure {

@@ -53,7 +53,7 @@ export async function exploreTarget(
   choices: ExploreChoices,
   observer: Observer,
 ): Promise<WholeRun> {
-  const all = withoutJourneys(whole, "explore");
+  const all = withoutJourneys(whole);
   const [first, ...others] = choices.shard === undefined ? all : withoutGroups(all, "explore --shard");
   const parts = [first, ...others.filter(({ target }) => target.isRelated)];
   const notes = others.some(({ target }) => !target.isRelated) ? [DELIVERIES_LEFT_OUT] : [];

@@ -5,6 +5,7 @@ import { HistoryBuilder } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
+import type { RouteChoice } from "../../model/run/route-choice.ts";
 import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
@@ -19,7 +20,10 @@ import { STORES } from "../../stores/list.ts";
 import { searchGroups } from "../explore/group-search.ts";
 import { ownCommand } from "../own-command.ts";
 import { type RunOptions, run } from "../run/engine.ts";
+import { FailureWatch } from "../run/failure-watch.ts";
 import { loadScenarios } from "../scenarios.ts";
+import { scenariosOfPart } from "../target/part-scenarios.ts";
+import { withRouteChoice } from "../target/route-selection.ts";
 import { batchRunner } from "./batch-runner.ts";
 import { search } from "./search.ts";
 
@@ -27,8 +31,13 @@ const BUDGET_MS = 120_000;
 /** Without a given budget, a target that starts slowly still gets this long. */
 const SEARCH_MS_MIN = 90_000;
 
-/** `budgetMs` includes the start of the target. */
-export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number): Promise<Judgement> {
+/** `budgetMs` includes the start of the target. `routes`: the texts of `--route` for a journey. */
+export function fuzzRun(
+  target: Target,
+  options: RunOptions,
+  budgetMs?: number,
+  routes?: readonly string[],
+): Promise<Judgement> {
   const end = performance.now() + (budgetMs ?? BUDGET_MS);
   const recorded = new HistoryBuilder();
   // It tells the engine what to start. The store proxy can lose a response too, so most targets need no Toxiproxy.
@@ -38,6 +47,14 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
   // Each shard has its own sequences, so the command that repeats them must name it.
   const shardFlag = options.shard === undefined ? "" : ` --shard ${shardText(shard)}`;
   const command = ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag + shardFlag;
+  if (target.file.journeys) {
+    const leastMs = budgetMs === undefined ? SEARCH_MS_MIN : 0;
+    return fuzzJourneys(
+      target,
+      { routes, fuzz: { seed: options.size.seed, endsAt: end, leastMs } },
+      { ...options, command },
+    );
+  }
   if (target.isRelated)
     return searchGroups(
       target,
@@ -66,6 +83,20 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
         progress,
       });
     },
+  });
+}
+
+async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOptions): Promise<Judgement> {
+  const scenarios = scenariosOfPart(target, await loadScenarios()).map((one) => ({
+    ...withRouteChoice(one, choice),
+    // No sequence needs Toxiproxy.
+    usesLinks: false,
+  }));
+  const watch = new FailureWatch({ bail: false, failOnLimits: false, known: undefined }, options.progress);
+  return run(target, scenarios, invariants, {
+    ...options,
+    onEvent: watch.onEvent,
+    play: (stages, all, size, progress) => runAll(stages, all, size, progress, undefined, watch),
   });
 }
 

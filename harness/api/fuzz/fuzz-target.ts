@@ -12,9 +12,10 @@ import { type Observer, runParts } from "../run/run-parts.ts";
 import { sizeOf } from "../run/run-size.ts";
 import type { WholeRun } from "../run/whole-run.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
-import { filesOf } from "../shards/shard-plan.ts";
+import { filesOf, listSetting } from "../shards/shard-plan.ts";
 import { checkHosts } from "../target/hosts.ts";
-import { withoutGroups, withoutJourneys } from "../target/part-scenarios.ts";
+import { withoutGroups } from "../target/part-scenarios.ts";
+import { partsWithRoutes, routeTexts, textsForJourneys } from "../target/route-selection.ts";
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
 import { fuzzRun } from "./fuzz-run.ts";
 
@@ -26,13 +27,18 @@ const GROUPS_WEIGHT = 0.25;
 
 export interface FuzzChoices extends EngineChoices, ShardChoices {
   readonly budgetMs?: number | undefined;
+  readonly route?: string | readonly string[] | undefined;
   readonly reportDir: string;
 }
 
 /** The parts share a given budget. */
 export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
-  const all = withoutJourneys(whole, "fuzz");
-  const parts = given.shard === undefined ? all : withoutGroups(all, "fuzz --shard");
+  const texts = routeTexts(given.route);
+  const all = partsWithRoutes(whole, texts);
+  const [first, ...others] = given.shard === undefined ? all : withoutGroups(all, "fuzz --shard");
+  // The report folder must not keep the report of an earlier run.
+  const { folder: _folder, ...leading } = first;
+  const parts: TargetParts = [leading, ...others];
   const choices = withSharedSeed(given);
   if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {
     throw new Failure("usage", "--budget: expected at most 1h. To search for longer, run `fuzz` several times");
@@ -43,13 +49,23 @@ export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observe
   const shard = await beginShard(resolve(choices.reportDir), choices, {
     command: "fuzz",
     target: parts[0].target,
-    settings: { "--budget": budgetMs && `${budgetMs / 1000}s`, "--concurrency": concurrency, "--timeout": timeoutMs },
+    settings: {
+      "--budget": budgetMs && `${budgetMs / 1000}s`,
+      "--concurrency": concurrency,
+      "--timeout": timeoutMs,
+      ...(texts && { "--route": listSetting(texts) }),
+    },
     files: filesOf(parts),
     plan: { parts: parts.map(({ folder = "" }) => ({ folder })) },
   });
   // The report names one seed for all parts.
-  const shared = { ...choices, shard, seed: sizeOf(choices).seed };
-  const weightOf = ({ target }: TargetPart): number => (target.isRelated ? GROUPS_WEIGHT : 1);
+  const shared = {
+    ...choices,
+    shard,
+    journeyRoutes: texts && textsForJourneys(whole, texts),
+    seed: sizeOf(choices).seed,
+  };
+  const weightOf = ({ target }: TargetPart): number => (target.isRelated && !target.file.journeys ? GROUPS_WEIGHT : 1);
   const total = parts.reduce((sum, part) => sum + weightOf(part), 0);
   const run = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> =>
     fuzzPart(part, { ...shared, budgetMs: budgetMs && (budgetMs * weightOf(part)) / total }, ofPart);
@@ -58,7 +74,10 @@ export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observe
 
 async function fuzzPart(
   part: TargetPart,
-  choices: FuzzChoices & { readonly shard: ShardStart | undefined },
+  choices: FuzzChoices & {
+    readonly shard: ShardStart | undefined;
+    readonly journeyRoutes: readonly string[] | undefined;
+  },
   observer: PartObserver,
 ): Promise<FinishedRun> {
   const { signal, progress } = observer;
@@ -66,7 +85,16 @@ async function fuzzPart(
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
   const size = sizeOf(choices, false);
   const options = engineOptionsOf(part, choices, { size, directory, signal, progress });
-  const judgement = await fuzzRun(part.target, { ...options, shard: choices.shard }, choices.budgetMs);
+  const isNarrowed = choices.route !== undefined && !part.target.isRelated;
+  const notes = isNarrowed
+    ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
+    : [];
+  const judgement = await fuzzRun(
+    part.target,
+    { ...options, notes, shard: choices.shard },
+    choices.budgetMs,
+    choices.journeyRoutes,
+  );
   const found = reportOf(judgement);
   const budget = choices.budgetMs === undefined ? "" : `, budgetMs: ${Math.ceil(choices.budgetMs)}`;
   const shard = choices.shard === undefined ? "" : `, shard: "${shardText(choices.shard)}"`;

@@ -49,14 +49,13 @@ export function withoutGroups<Part extends { readonly target: Target }>(
   return [first, ...others];
 }
 
-/** For a command that searches. The trials of a journey are enumerated, and `run` has all of them. */
-export function withoutJourneys<Part extends { readonly target: Target }>(
-  parts: Parts<Part>,
-  command: string,
-): Parts<Part> {
+/** For `explore`. */
+export function withoutJourneys<Part extends { readonly target: Target }>(parts: Parts<Part>): Parts<Part> {
   const [first, ...others] = parts.filter(({ target }) => !target.file.journeys);
-  if (first === undefined) throw onlyGroups(parts[0].target, command);
-  if (others.length + 1 < parts.length) warn(`\`${command}\` does not cover journeys: \`idemproof run\` does`);
+  const text =
+    "`explore` does not cover journeys. Use `idemproof run` without --quick, which holds a request at each statement while another one runs. `idemproof fuzz` combines such races with faults";
+  if (first === undefined) throw new Failure("usage", `${parts[0].target.file.name}: ${text}`);
+  if (others.length + 1 < parts.length) warn(text);
   return [first, ...others];
 }
 

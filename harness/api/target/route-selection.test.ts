@@ -48,6 +48,6 @@ test("journeys beside operations are a part, which gets the routes that no opera
   expect(partsWithRoutes(parts, ["/ship"])).toEqual([parts[1]]);
 });
 
-test("a search says that it does not cover journeys", () => {
-  expect(() => withoutJourneys(partsOfObject({ ...base, journeys }), "fuzz")).toThrow("`fuzz` does not cover");
+test("`explore` says what to run on a journey", () => {
+  expect(() => withoutJourneys(partsOfObject({ ...base, journeys }))).toThrow(/`idemproof run`.*`idemproof fuzz`/);
 });

@@ -83,6 +83,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "the life of a key in",
     "a journey's deadlock fails",
   ],
+  "harness/journeys/trials/fuzz/fuzz.integration": [
+    "a journey to takeover-ignores-payload",
+    "a journey to token-restarts-after-release",
+    ["a journey to takeover-only-once", "that was not drawn is a limit"],
+  ],
   "harness/journeys/mocks.integration": [
     ["gets lines with which it passes", "own mock passes", "leaves only that route undecided"],
   ],

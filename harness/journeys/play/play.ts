@@ -1,5 +1,6 @@
 /** One play of a trial on a checkpoint: its requests, and what has changed since then. */
 
+import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -99,9 +100,17 @@ export class Play {
 
   /** The requests that have no success yet. A member is a request, by its name. */
   get open(): readonly string[] {
+    // In a generated trial, two payloads compete for one key. The loser must not retry until that key has expired.
+    const workOf = (name: string) => (isGenerated(this.trial.plan) && this.setting.requestOf(name).key) || name;
     const isDone = (name: string) =>
-      this.end.responses.some(({ member, reading }) => member === name && reading === "success");
+      this.end.responses.some(({ member, reading }) => workOf(member) === workOf(name) && reading === "success");
     return [...this.#members.keys()].filter((name) => !isDone(name));
+  }
+
+  /** For how long the contract promises to keep a key. */
+  get retentionMs(): number {
+    const { retentionMs } = this.setting.tools.stage.target.contract;
+    return retentionMs === "undocumented" ? Infinity : retentionMs;
   }
 
   get hasMetRateLimit(): boolean {
@@ -159,6 +168,7 @@ export class Play {
     };
     await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
     this.end.agedMs = ms;
+    this.hasAgedSuccess ||= ms > this.retentionMs && this.end.responses.some(({ reading }) => reading === "success");
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
   }
 

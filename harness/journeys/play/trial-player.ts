@@ -1,6 +1,7 @@
 /** Plays one trial to its end, and asks the judge about it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { isGenerated } from "../../model/run/generated-plan.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
@@ -13,6 +14,7 @@ import { isExtra, placeOfWrong, RESPONSE } from "../../model/run/wrong-place.ts"
 import { redacted } from "../../model/target/secrets.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
+import { generatedIdentity } from "../trials/plans/generated-plans.ts";
 import { identityOf } from "../trials/plans/identify-trial.ts";
 import { control } from "./control.ts";
 import { isWrong } from "./ending/ending.ts";
@@ -20,6 +22,7 @@ import { sendRepeat } from "./ending/final-repeat.ts";
 import { playToTheEnd } from "./ending/play-end.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { hasKill } from "./findings.ts";
+import { takeGeneratedSteps } from "./generated-steps.ts";
 import { learnLookup } from "./lookup-experiment.ts";
 import { callsAfterPauses } from "./paused-calls.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
@@ -78,7 +81,7 @@ export class TrialPlayer {
     play.end.situation = this.situationOf(plan);
     if (isSecond) play.end.isSecondPlay = true;
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
-    if (!(await takeSteps(play, 0))) return null;
+    if (!(await (isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0)))) return null;
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({
       play,
@@ -166,6 +169,7 @@ export class TrialPlayer {
   }
 
   named(plan: TrialPlan): NamedPlan {
+    if (isGenerated(plan)) return { plan, identity: generatedIdentity(plan) };
     const requests = Object.fromEntries(this.route.plays.requests);
     return { plan, identity: identityOf(plan, { route: this.route.facts.route, requests }) };
   }

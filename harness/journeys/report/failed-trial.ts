@@ -1,6 +1,7 @@
 /** Reads from the record of a journey what a failed trial did, and what went wrong. */
 
 import { extended } from "../../judge/extended.ts";
+import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
@@ -77,7 +78,9 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     details: [...regression, ...details],
   };
   const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
-  const faults = history.faults.filter(({ operation }) => operations.has(operation)).slice(0, 1);
+  const faults = history.faults
+    .filter(({ operation }) => operations.has(operation))
+    .slice(0, isGenerated(trial.plan) ? undefined : 1);
   const own = extended(history, { attempts: use.attempts, faults, trace: trial.trace });
   return { group, trial, violation, keyUse, wrong, route, trigger: triggerOf(trial, route), history: own };
 }

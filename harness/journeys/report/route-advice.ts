@@ -1,5 +1,6 @@
 /** The repair for a failed trial of a journey. Each rule needs its precondition in the recorded statements. */
 
+import { isGenerated } from "../../model/run/generated-plan.ts";
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
 import {
@@ -19,6 +20,7 @@ import {
   severalTransactions,
   swallowedError,
 } from "./repairs/faults.ts";
+import { keyLifeRepair } from "./repairs/key-life.ts";
 import {
   deletedKey,
   endlessLock,
@@ -31,6 +33,7 @@ import {
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
 import { ignoredGuard, keysInMemory, recognisedRepeat, unguardedRepeat, unrecordedRequest } from "./repairs/repeats.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
+import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
 
 type Rule = (seen: Seen) => Repair | undefined;
 
@@ -71,14 +74,30 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
 /** After such a trial, one more repeat has done the harm. So the record of the key is at fault. */
 const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, keyInRedis, keyAfterWork];
 
+/** For a sequence of `fuzz`. The other rules for a fault assume that only the first request has met one. */
+const OF_SEQUENCE: readonly Rule[] = [
+  takeoverByOtherPayload,
+  (seen) => (seen.violation.harm === "twice" ? expiredLease(seen) : undefined),
+  unstableProviderKey,
+  storedError,
+  lastTakeover,
+  deletedKey,
+];
+
 export function repairOf(seen: Seen): Repair | undefined {
-  const { history, trial, route } = seen;
+  const { history } = seen;
   if (history.trace === undefined || history.trace.isCut) return undefined;
-  const isOfRepeat = route.trial !== trial.words;
-  const rules = isOfRepeat ? OF_FINAL_REPEAT.slice(0, trial.fault ? undefined : 1) : RULES[route.disturbance];
-  const repair = [sweptClaim, ...rules].reduce<Repair | undefined>((found, rule) => found ?? rule(seen), undefined);
+  const repair = rulesFor(seen).reduce<Repair | undefined>((found, rule) => found ?? rule(seen), undefined);
   const statements = seen.statements.map(({ step }) => step.text);
   return repair && history.trace.unseen === undefined
     ? { ...repair, ...fittedToStatements(repair, statements) }
     : repair;
+}
+
+function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule[] {
+  const isSequence = isGenerated(plan) && plan.kind === "fault" && plan.steps.length > 1;
+  const ofTrial = isSequence ? OF_SEQUENCE : RULES[route.disturbance];
+  const rules = route.trial === words ? ofTrial : OF_FINAL_REPEAT.slice(0, fault ? undefined : 1);
+  // `keyLifeRepair` assumes that the plain errors of the route are right, which `fuzz` has not shown.
+  return [...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
 }

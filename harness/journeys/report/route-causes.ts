@@ -4,6 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { lineText, type Source } from "../../core/source-line.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { isGenerated } from "../../model/run/generated-plan.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
@@ -107,7 +108,7 @@ function listed(failed: FailedTrial, invariant: string, number: number, writers:
     ...(repair && { advice: adviceOf(repair) }),
     attempts: [...violation.attempts],
     witnesses: history.attempts.map((one) => witnessOf(one, history)),
-    repeat: [run.command, ...flags].join(" "),
+    repeat: [run.command, ...(isGenerated(failed.trial.plan) ? [`--seed ${run.seed}`] : []), ...flags].join(" "),
     replay: run.recipe ? `${run.recipe.command} ${id}` : "",
   };
   return { ...failed, reported, repair };

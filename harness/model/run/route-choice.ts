@@ -9,6 +9,16 @@ export interface RouteChoice {
   readonly isSurvey?: true;
   /** Left out: all trials, and no checks of a contract. */
   readonly scenarios?: ScenarioChoice;
+  /** For `fuzz`: generated sequences replace the listed trials. */
+  readonly fuzz?: JourneyFuzz;
+}
+
+export interface JourneyFuzz {
+  readonly seed: number;
+  /** By `performance.now`. */
+  readonly endsAt: number;
+  /** The search gets this long even after a slow start. */
+  readonly leastMs: number;
 }
 
 /** `--only` and `--except`, by the ids of scenarios. */

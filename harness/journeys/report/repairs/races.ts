@@ -17,9 +17,9 @@ export function expiredLease({ trial, effects, statements }: Seen): Repair | und
     about: (write ?? late).step,
     title: "stop stalled work from committing after another request has taken over",
     text: write
-      ? "A lock that expires is not enough. In the transaction of this write, update a row on the condition that the work is still open or still yours. Roll back if that changes no row."
+      ? "A lock that expires is not enough. In the transaction of this write, update a row on the condition that the work is still open or still yours. Roll back if that changes no row. No two claims of a key may get the same token."
       : "A lock that expires is not enough. Send the call with a provider key that is the same for both requests.",
-    facts: ["The second request takes over the expired lease and does the work. The first one then does it too."],
+    facts: ["The lease expires, and another request does the work. The paused one then does it too."],
   };
 }
 

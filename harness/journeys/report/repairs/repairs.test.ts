@@ -274,9 +274,9 @@ describe("a fault", () => {
       [0, store, KEY],
       [1, "select * from keys", KEY],
     ];
-    const after = (status: number) => advised({ rows: 0, trial: FAULT, statuses: [500, status] }, ...steps);
-    expect(after(500)).toBe(`do not store a 5xx as the response of a key @ ${store}`);
-    expect(after(409)).not.toContain("5xx");
+    const retriedWith = (status: number) => advised({ rows: 0, trial: FAULT, statuses: [500, status] }, ...steps);
+    expect(retriedWith(500)).toBe(`do not store a 5xx as the response of a key @ ${store}`);
+    expect(retriedWith(409)).not.toContain("5xx");
   });
 
   test("a write that a second database lacks must be repeated", () => {

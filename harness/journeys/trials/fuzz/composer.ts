@@ -1,0 +1,153 @@
+/**
+ * Turns moves into the steps of a trial. A takeover sends statements that no clean play has. So before a fault or a pause
+ * is placed, a probe plays the steps so far and one plain request, and hears what that request does.
+ */
+import type { GeneratedPlan, GeneratedStep } from "../../../model/run/generated-plan.ts";
+import { RUNS_MAX } from "../../../model/run/tolerances.ts";
+import { type HandlerFault, isOverlap } from "../../../model/run/trial-plan.ts";
+import { faultOf } from "../../../plan/trials/handler-faults.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { takeGeneratedSteps } from "../../play/generated-steps.ts";
+import type { RouteRun } from "../../play/route-run.ts";
+import { handlerOf } from "../own-trials.ts";
+import { generatedTrial } from "../plans/generated-plans.ts";
+import { leasePoints } from "../plans/lease-plans.ts";
+import { errorTrials, type Handler, type HeardPoint, killTrials } from "../plans/route-plans.ts";
+import { AGEINGS_MAX, type Ingredients } from "./ingredients.ts";
+import { chosen, type Move } from "./moves.ts";
+
+const FAULTS = ["error", "abandon", "error-after-duplicate", "deadlock", "kill"] as const;
+const PAUSED_MAX = 2;
+const ALL_KILLS = { isOnce: true, stops: new Set<number>(), records: [] };
+
+type Steps = readonly GeneratedStep[];
+
+export class Composer {
+  readonly #run: RouteRun;
+  readonly #ingredients: Ingredients;
+  readonly #mayKill: boolean;
+  /** By the words of a probe: what its last request did. */
+  readonly #probes = new Map<string, readonly HeardPoint[]>();
+  /** The pauses in which a claim is committed and not locked. */
+  readonly #expiring = new WeakSet<GeneratedStep>();
+
+  constructor(run: RouteRun, ingredients: Ingredients, mayKill: boolean) {
+    this.#run = run;
+    this.#ingredients = ingredients;
+    this.#mayKill = mayKill;
+  }
+
+  /** It leaves out the moves that cannot occur. Undefined: nothing is left that disturbs a request. */
+  async planOf(moves: readonly Move[]): Promise<GeneratedPlan | undefined> {
+    let steps: Steps = [];
+    for (const move of moves) {
+      const step = await this.#stepOf(move, steps);
+      if (step !== undefined && this.#canBeJudged([...steps, step])) steps = [...steps, step];
+    }
+    const isDisturbed = steps.some(
+      (step) => step.do === "fail" || isOverlap(step) || (step.pausesAt && steps.length > 1),
+    );
+    const { patienceMs } = this.#ingredients;
+    return isDisturbed ? { ...generatedTrial(steps), ...(patienceMs && { patienceMs }) } : undefined;
+  }
+
+  async #stepOf(move: Move, before: Steps): Promise<GeneratedStep | undefined> {
+    const { name } = this.#run;
+    const { ageMs, payloads, siblings } = this.#ingredients;
+    const time = move.isLater && ageMs && this.#mayAge(before) ? { afterMs: ageMs } : {};
+    const plain = { do: "deliver", members: [name], ...time } as const;
+    if (move.does === "pause") return this.#pause(move, before, plain);
+    if (isFault(move.does)) {
+      const step = await this.#fault(move, before, plain);
+      return step && { ...step, ...time };
+    }
+    const other = chosen(move, { send: [name], burst: [name], payload: payloads, sibling: siblings }[move.does]);
+    // An undisturbed first request would complete the key, and leave nothing to recover.
+    if (other === undefined || before.length === 0) return undefined;
+    return { ...plain, members: move.does === "burst" ? [name, name] : [other] };
+  }
+
+  #mayAge(before: Steps): boolean {
+    const isFree = before.every((step) => !step.pausesAt || this.#expiring.has(step));
+    return isFree && before.length > 0 && before.filter(({ afterMs }) => afterMs).length < AGEINGS_MAX;
+  }
+
+  async #pause(move: Move, before: Steps, plain: GeneratedStep): Promise<GeneratedStep | undefined> {
+    if (before.filter(({ pausesAt }) => pausesAt).length >= PAUSED_MAX) return undefined;
+    const points = await this.#pointsOf(before, plain);
+    const ofLease = leasePoints({ member: this.#run.name, points }, false, false);
+    const others = points.slice(1).filter(({ at }) => at.statement && !at.isImplicit && !at.isLate);
+    // The points at which a lease can expire count twice.
+    const point = chosen(move, [...others, ...ofLease]);
+    if (point === undefined) return undefined;
+    const callsAhead = points
+      .slice(points.indexOf(point))
+      .flatMap(({ at }) => (at.kind === "call" && !at.isLate ? at.place : []));
+    const step = { ...plain, pausesAt: point.at, callsAhead };
+    if (ofLease.includes(point)) this.#expiring.add(step);
+    return step;
+  }
+
+  async #fault(move: Move, before: Steps, plain: GeneratedStep): Promise<GeneratedStep | undefined> {
+    const hasPause = before.some(({ pausesAt }) => pausesAt);
+    // A restart and a duplicate may wait for the locks of a paused request.
+    if ((hasPause && ["kill", "error-after-duplicate"].includes(move.does)) || (move.does === "kill" && !this.#mayKill))
+      return undefined;
+    const handler = { member: this.#run.name, points: await this.#pointsOf(before, plain) };
+    const faults = faultsOf(move, handler).filter(({ at }) => !(at.isLate && hasPause));
+    const fault = chosen(move, faults);
+    const hasDuplicate = move.does === "error-after-duplicate" && !fault?.at.isLate && !this.#run.facts.isScheduled;
+    return fault && { do: "fail", member: handler.member, fault, ...(hasDuplicate && { hasDuplicate }) };
+  }
+
+  async #pointsOf(before: Steps, plain: GeneratedStep): Promise<readonly HeardPoint[]> {
+    const { name, plays } = this.#run;
+    const clean = (await handlerOf(this.#run, name)).points;
+    if (before.length === 0) return clean;
+    const probe = generatedTrial([...before, plain]);
+    if (!this.#canBeJudged(probe.steps)) return [];
+    const known = this.#probes.get(probe.words);
+    if (known !== undefined) return known;
+    const { gate } = plays.target;
+    let heard: readonly HeardPoint[] = [];
+    await plays.send({ ...probe, kind: "clean" }, async (play) => {
+      const isReached = await takeGeneratedSteps(play, probe.steps, () => {
+        gate.reset();
+        return () => {
+          heard = gate.heard.filter(({ at }) => !at.isLate);
+        };
+      });
+      if (!isReached) heard = [];
+    });
+    const job = heard.some(({ isDurable }) => isDurable) ? clean.filter(({ at }) => at.isLate) : [];
+    this.#probes.set(probe.words, [...heard, ...job]);
+    return [...heard, ...job];
+  }
+
+  #canBeJudged(steps: Steps): boolean {
+    const { facts, plays } = this.#run;
+    const faults = steps.filter((step) => step.do === "fail");
+    const sent = steps.flatMap(membersIn);
+    if (plays.main.onceBy !== undefined || facts.repeat?.effect !== "runs-again") return true;
+    // Each request may take effect, and so may the retry after a fault.
+    const runs = sent.length + faults.filter((one) => one.hasDuplicate).length + Number(faults.length > 0);
+    return runs <= RUNS_MAX;
+  }
+}
+
+function isFault(kind: Move["does"]): kind is (typeof FAULTS)[number] {
+  return FAULTS.some((one) => one === kind);
+}
+
+function faultsOf({ does }: Move, handler: Handler): readonly HandlerFault[] {
+  if (does === "abandon") {
+    const effects = handler.points.filter(({ isDurable, at }) => isDurable && at.statement && !at.isLate);
+    return effects.slice(0, -1).map(({ at }) => ({ id: "reply-lost", at }));
+  }
+  if (does === "deadlock")
+    return handler.points
+      .filter((one) => one.mayDeadlock && !one.at.isImplicit)
+      .map(({ at }) => ({ id: "write-refused", form: "deadlock", at }));
+  const plans = does === "kill" ? killTrials(handler, false, ALL_KILLS) : errorTrials(handler, false);
+  return plans.flatMap((plan) => faultOf(plan)?.fault ?? []);
+}

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { shippedTargets } from "../../../api/target/targets.ts";
+import { idemproof } from "../../../dev/testing/command.ts";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { writeJourneyOf } from "../../../dev/testing/zoo-journey.ts";
+import { reportSchema } from "../../../report/report.ts";
+
+const TIMEOUT_MS = 400_000;
+
+async function fuzz(id: string, seed: number, budget: string) {
+  const directory = await temporaryFiles({});
+  await writeJourneyOf(
+    (await shippedTargets()).find((one) => one.id === id)?.path ?? "",
+    directory,
+    id !== "reference",
+  );
+  const args = ["fuzz", ".", "--json", "--seed", String(seed), "--budget", budget];
+  const { code, stdout } = await idemproof(args, { directory });
+  return { code, directory, report: reportSchema.parse(JSON.parse(stdout)) };
+}
+
+test.each([
+  ["takeover-only-once", 1, "expire-claims", 2],
+  ["takeover-ignores-payload", 1, "compare-before-takeover", 2],
+  ["token-restarts-after-release", 1, "fence-stalled-work", 3],
+])(
+  "a journey to %s fails in a shrunk sequence, which `again` repeats",
+  async (id, seed, repair, length) => {
+    // The search ends with the failure of its only route.
+    const { code, directory, report } = await fuzz(id, seed, "5m");
+    expect(code).toBe(1);
+    expect(report.causes).toMatchObject([{ repair }]);
+    expect(report.causes?.[0]).toHaveProperty("recipe.steps.0.only.trials.0.steps.length", length);
+    expect((await idemproof(["again"], { directory })).code).toBe(1);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "the reference passes, and a situation that was not drawn is a limit",
+  async () => {
+    const { code, report } = await fuzz("reference", 1, "20s");
+    const states = Object.fromEntries(report.routes?.[0]?.cells?.map((one) => [one.situation, one.state]) ?? []);
+    expect(states).toMatchObject({ errors: "pass", user: "limit" });
+    expect(code).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test("a budget that ends before the first sequence gives no pass", async () => {
+  expect((await fuzz("reference", 1, "1s")).code).toBe(3);
+});

@@ -1,0 +1,70 @@
+/** Experiments that show what the sequences of a route may have, so that no sequence asks more than the service promises. */
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { AGES_MS } from "../../play/ending/ending.ts";
+import { POLL_MS_MAX } from "../../play/restorable-target.ts";
+import { type JourneyRoute, join } from "../journey-route.ts";
+import { payloadPlans } from "../keys/payload-plans.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { siblingsOf } from "../requests/siblings.ts";
+
+/** In one sequence. A key must be kept for all of them. */
+export const AGEINGS_MAX = 2;
+/** Stored times age in whole seconds. */
+const AFTER_LEASE_MS = 1_000;
+const PAYLOADS_MAX = 3;
+
+export interface Ingredients {
+  /** A lease ends in this time. Undefined: the service does not keep its keys for so long. */
+  readonly ageMs: number | undefined;
+  /** Only if keys expire while a client still retries. That would free a stuck key, so the promised lease must do it. */
+  readonly patienceMs: number | undefined;
+  /** Requests with the same key and another effect. After the recorded one, the service refuses each. */
+  readonly payloads: readonly string[];
+  /** Requests with another key. */
+  readonly siblings: readonly string[];
+}
+
+export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
+  const sibling = route.request.key === undefined ? undefined : (await siblingsOf(route))?.(1);
+  const { leaseMs, retentionMs } = route.contract ?? {};
+  const expiresSoon = typeof retentionMs === "number" && retentionMs < AGES_MS.claim;
+  return {
+    patienceMs: expiresSoon && typeof leaseMs === "number" ? leaseMs + AFTER_LEASE_MS : undefined,
+    ageMs: await safeAgeOf(route),
+    payloads: await refusedPayloadsOf(route),
+    siblings: sibling ? [join(route, sibling)] : [],
+  };
+}
+
+async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | undefined> {
+  const { name, plays, facts } = run;
+  const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
+  const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
+  const ages = [...promised, pauseMs / AGEINGS_MAX, AGES_MS.lease].filter((ms) => ms > 0 && ms <= pauseMs);
+  if (facts.repeat?.effect === "runs-again") return undefined;
+  for (const ms of ages) {
+    const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
+      await one.send([name], 0);
+      // The end of a trial adds a usual lease, unless the contract lets the key expire by then.
+      await one.ageTo(AGEINGS_MAX * ms + (one.retentionMs < AGES_MS.lease ? 0 : AGES_MS.lease), false);
+      // A cleanup may remove the key.
+      await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+      await one.send([name], 0);
+    });
+    await plays.lookBeforeJobs(play);
+    const isSame = play.end.responses[1]?.status === facts.repeat?.status;
+    if (isSame && !run.judge.runsAgain(run.record(), play.record())) return ms;
+  }
+  return undefined;
+}
+
+async function refusedPayloadsOf(route: JourneyRoute): Promise<readonly string[]> {
+  const { request, run } = route;
+  if (request.isSigned || (request.onceBy !== "header" && request.onceBy !== "field")) return [];
+  const refused: string[] = [];
+  for (const plan of (await payloadPlans(route)).filter(({ story }) => story === undefined).slice(0, PAYLOADS_MAX)) {
+    const other = plan.steps.flatMap(membersIn).at(-1) ?? "";
+    if ((await run.try(plan))?.play.open.includes(other)) refused.push(other);
+  }
+  return refused;
+}
