@@ -37,8 +37,21 @@ test("a replay with another amount is a question, and a key in the body is a key
   expect(output).toContain('journeys.smoke.volatile: ["/cents"]');
 });
 
-test("the repaired routes pass beside a route of the snapshot that the test no longer sends", LIMIT, async () => {
-  const snapshot = { "smoke.routes.yaml": "POST /rare: changes nothing\nlogs: []\n" };
-  const { code, results, output } = await depot("late,fields", {}, "each-write-refused,each-field-changed", snapshot);
-  expect([code, results], output).toEqual([3, { late: "pass", fields: "pass", rare: "inconclusive" }]);
-});
+test(
+  "the repaired routes pass beside an unreached trial, and a route of the snapshot that the test no longer sends",
+  LIMIT,
+  async () => {
+    const snapshot = { "smoke.routes.yaml": "POST /rare: changes nothing\nlogs: []\n" };
+    const { code, results, output } = await depot(
+      "late,fields,moving",
+      {},
+      "each-write-refused,each-field-changed",
+      snapshot,
+    );
+    expect([code, results], output).toEqual([
+      3,
+      { late: "pass", fields: "pass", moving: "inconclusive", rare: "inconclusive" },
+    ]);
+    expect(output).toContain("not reached: POST /moving with a refused write to loads");
+  },
+);

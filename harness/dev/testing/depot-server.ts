@@ -5,10 +5,12 @@ import { type Call, query, refusal, serve, transaction } from "./studio-kit.ts";
 const { BROKEN } = process.env;
 const BOOK = "insert into loads (cents) values ($1)";
 let errors = 0;
+let moves = 0;
 
 await query(`select pg_advisory_xact_lock(1);
   create table if not exists slips (key text primary key, sent text);
-  create table if not exists loads (id serial primary key, cents int)`);
+  create table if not exists loads (id serial primary key, cents int);
+  create or replace view loads_later as select * from loads`);
 
 /** True: the key is new. The statement has another alias each time. */
 async function claim(run: typeof query, { key, sent }: Call): Promise<boolean> {
@@ -19,13 +21,13 @@ async function claim(run: typeof query, { key, sent }: Call): Promise<boolean> {
   return false;
 }
 
-function book(call: Call, onError: () => unknown = () => undefined) {
+function book(call: Call, onError: () => unknown = () => undefined, sql = BOOK) {
   return transaction(async (run) => {
     const isNew = await claim(run, call).catch(async (error: Error) => {
       if (BROKEN && !("status" in error)) await onError();
       throw error;
     });
-    if (isNew) await run(BOOK, call.body["cents"]);
+    if (isNew) await run(sql, call.body["cents"]);
     return { cents: call.body["cents"], isNew };
   });
 }
@@ -36,6 +38,8 @@ serve(
   {
     "POST /rare": (call) => book(call, () => errors++ % 3 === 0 && bookAgain(call)),
     "POST /late": (call) => book(call, () => setTimeout(() => void bookAgain(call), 1_500)),
+    // After the first clean plays, it writes through a view. So no trial finds that statement again.
+    "POST /moving": (call) => book(call, undefined, moves++ < 4 ? BOOK : BOOK.replace("loads", "loads_later")),
     "POST /replays": (call) => book(call).then((result) => (BROKEN && !result.isNew ? { cents: 0 } : result)),
     "POST /fields": (call) => book({ ...call, key: String(call.body["requestId"]), sent: BROKEN ? "" : call.sent }),
   },

@@ -1,6 +1,7 @@
 /** Gives a trial its first play, and tries again if its hold or fault was not reached. */
+
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import { isSamePoint } from "./point-names.ts";
+import type { HeardPoint } from "../trials/plans/route-plans.ts";
 import type { Played, TrialPlayer } from "./trial-player.ts";
 
 /** A busy machine makes a play miss a late point now and then. */
@@ -13,21 +14,37 @@ export async function reachedPlay(
   isGuess: boolean,
 ): Promise<Played | "missed" | "absent"> {
   const { gaps } = player.route;
+  let withoutPoint = 0;
   // After one missed trial the route cannot pass, so more tries would only cost time.
   for (let left = gaps.some(({ trial }) => trial) ? 2 : TRIES; left > 0; left -= 1) {
     const played = await player.play(plan, false);
     if (played !== null) return played;
     if (isGuess) return "absent";
+    if (await worksWithoutPoint(player, plan)) withoutPoint += 1;
     await player.control();
-    if (isCachedRead(player, plan)) return "absent";
+    if (withoutPoint === 2) return "absent";
   }
   return "missed";
 }
 
-/** Call it after a control. The request no longer sends the read that the trial waits for. */
-function isCachedRead({ route: { plays, name } }: TrialPlayer, { steps: [step] }: TrialPlan): boolean {
-  if (step?.do !== "fail" && step?.do !== "overtake") return false;
-  const [member = name, at] = step.do === "fail" ? [step.member, step.fault.at] : [step.members[0], step.at];
-  const isOwnRead = member === name && !at.isLate && (at.kind === "read" || at.kind === "lookup");
-  return isOwnRead && !plays.target.gate.heard.some((one) => isSamePoint(one.at, at));
+/**
+ * Call it right after a missed play. The request has done all of its work without the statement that the trial waited for,
+ * and with no other write in its place. So that statement is one that comes only sometimes, as when a cache is filled.
+ */
+async function worksWithoutPoint({ route: { plays }, missedPlay }: TrialPlayer, plan: TrialPlan): Promise<boolean> {
+  const step = plan.steps.at(-1);
+  if (missedPlay?.open.length !== 0 || (step?.do !== "fail" && step?.do !== "overtake")) return false;
+  const [member = "", at] = step.do === "fail" ? [step.member, step.fault.at] : [step.members[0], step.at];
+  if (at.isLate || at.statement === undefined) return false;
+  if (at.kind === "read" || at.kind === "lookup") return true;
+  const writes = plays.target.gate.heard.filter((one) => one.at.kind === "write" || one.at.kind === "call");
+  const changes = await missedPlay.look();
+  const { points, trial } = await plays.of([member], plan);
+  const isUsual = (one: HeardPoint) => points.some((usual) => usual.at.statement?.name === one.at.statement?.name);
+  const ends = [trial.end.changes, trial.end.beforeJobs ?? trial.end.changes];
+  return (
+    writes.length > 0 &&
+    writes.every(isUsual) &&
+    ends.some((end) => plays.differences(changes, end, [member]).length === 0)
+  );
 }

@@ -45,6 +45,8 @@ interface PlayedRoute extends RouteSoFar {
 
 export class TrialPlayer {
   readonly route: PlayedRoute;
+  /** The last play, if it did not reach its hold or fault. */
+  missedPlay: Play | undefined;
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
   #refusesWith429 = false;
 
@@ -81,7 +83,9 @@ export class TrialPlayer {
     play.end.situation = this.situationOf(plan);
     if (isSecond) play.end.isSecondPlay = true;
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
-    if (!(await (isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0)))) return null;
+    const isReached = await (isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0));
+    this.missedPlay = isReached ? undefined : play;
+    if (!isReached) return null;
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({
       play,

@@ -116,7 +116,7 @@ export async function meetInFlight(route: KeyedRoute, other: Sent): Promise<Seen
     if (got === undefined) continue;
     if (got.reading !== "success") return { got: describe(got.outcome) };
     if (got.hasWaited) return { got: "waits" };
-    seen = { got: "runs" };
+    seen = { got: `${describe(got.outcome)} at once` };
   }
   if (seen !== undefined) return seen;
   const all = other.request ? [] : await playWithKey(route, (play) => play.sendAtOnce(BURST));
