@@ -24,6 +24,8 @@ export function onUncaught(listener: (error: unknown) => void): void {
   const onError = (error: unknown): void => {
     if (!hasReportsToWrite) listener(error);
     else if (!crashed.aborted) {
+      // Node.js may print a rejection as a warning too, with its secrets.
+      process.removeAllListeners("warning");
       setTimeout(listener, WIND_DOWN_MS, error).unref();
       // A plain error is reported as a bug, whatever was thrown.
       crash.abort(Object.assign(new Error(messageOf(error)), { stack: error instanceof Error ? error.stack : "" }));

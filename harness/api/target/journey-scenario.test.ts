@@ -23,5 +23,5 @@ test("a journey runs for an id that selects one of its trials or checks, and for
 test("--only selects a kind of trial by any of its ids, and --except leaves it out only by the first", () => {
   expect(titlesOf({ only: ["work-killed"] })).toEqual(["kills"]);
   expect(titlesOf({ only: ["journey"] })).toEqual(titlesOf({ except: ["work-killed"] }));
-  expect(titlesOf({ except: ["holder-killed"] })).toEqual(titlesOf({}).slice(0, -1));
+  expect(titlesOf({ except: ["holder-killed"] })).toEqual(titlesOf({}).filter((title) => title !== "kills"));
 });
