@@ -163,7 +163,8 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
   if (end.identity?.family === "database-crash") return "after a crash of the database";
   if (start?.agedMs !== undefined) return `when its key is ${spanText(start.agedMs)} old`;
   if (plan?.crossesReplicas) return "after a repeat on another replica";
-  if (plan?.patienceMs !== undefined) return "after a crash, for longer than the promised lease";
+  if (plan?.patienceMs !== undefined && !("isGenerated" in plan))
+    return "after a crash, for longer than the promised lease";
   if (fault?.form) return `after ${FAULT_FORMS[fault.form].occasion}${momentOf(trial)}`;
   if (fault) {
     const isOfRedis = fault.id === "write-refused" && fault.place?.startsWith("redis");

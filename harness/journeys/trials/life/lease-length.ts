@@ -23,6 +23,8 @@ const MARGIN_MS = 1_000;
 /** The work of a sweep has ended after so much silence. */
 const SWEEP_MS = 300;
 
+const NO_WAIT = "free at once after a crash";
+
 const lastLeaseOf = onceFor((_: RestorableTarget): { bounds?: Bounds } => ({}));
 
 export const tryLeaseLength: Phase = async (route, { isQuick }) => {
@@ -33,11 +35,11 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   if (run.plays.restoring.restarts || !points.some(({ commits }) => commits))
     return leaveOut("Idemproof cannot hear where the service claims its key");
   const at = await claimedPoint(route);
-  if (at === undefined) return noteCheck(route, "expired-lease", { got: "none" });
+  if (at === undefined) return noteCheck(route, "expired-lease", { got: NO_WAIT });
   const abandoned = await checkpointAt(route, at);
   if (abandoned === undefined) return leaveOut("the stores could not be read while the request held its key");
   const first = await retryAfter(route, abandoned, 0, 0);
-  if (first.open.length === 0) return noteCheck(route, "expired-lease", { got: "none" });
+  if (first.open.length === 0) return noteCheck(route, "expired-lease", { got: NO_WAIT });
   if (first.isHanging && isQuick) leaveOut("each retry waits for the key, so only a whole run measures its lease");
   else noteCheck(route, "expired-lease", { got: await lengthInWords(route, abandoned) });
   const leaseMs = promisesOf(route)?.leaseMs;
