@@ -133,7 +133,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "failed-try",
     level: "note",
-    when: "A try has left a further row with a value such as `failed`, which no clean row has. A row with an amount needs that value as its status, and a fault or a refused rival",
+    when: "A try has left a further row with a value such as `failed`, which no clean row has. A row with an amount needs a failed call that its client was told about, or that value as its status after a fault or a refused rival",
     because: "the row records a try that failed",
     applies: isFailedTry,
   },
@@ -188,7 +188,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "priced-try",
     level: "question",
-    when: "A further row has an amount and a value such as `failed`, but only one of the two needs of `failed-try`",
+    when: "A further row has an amount and a value such as `failed`, in its status or after a fault, and `failed-try` does not apply",
     because: "the row may record a try that had no effect",
     applies: looksLikeFailedTry,
   },

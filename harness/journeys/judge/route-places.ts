@@ -23,7 +23,8 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
     related.filter(isRouteGroup).flatMap((group) => {
       const victims = victimsIn(group);
-      if (victims.length === 0) return [];
+      // The judge asks no question about a run that was cut short, so a planted defect would seem to pass.
+      if (victims.length === 0 || recorded.scenarios[scenario]?.scenario.isCutShort) return [];
       return writesBySite(group).map(
         (write): Place => ({
           operation: group.name,

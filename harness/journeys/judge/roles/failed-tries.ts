@@ -1,7 +1,9 @@
 /** A further row may only record a try that failed. A word alone never shows that for a row with an amount. */
+
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { isExtraRow } from "../differences.ts";
+import { writesOnce } from "../right-ends.ts";
 import { isDisturbed, usualRows } from "../signs.ts";
 import type { Comparison } from "../violation.ts";
 import { isState } from "./names.ts";
@@ -33,13 +35,18 @@ export function isFailedTry(found: Found): boolean {
   const { place, cells } = difference.change;
   const hasStatus = Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
   const rows = differences.filter((one) => isExtraRow(one) && one.change.place === place);
-  return hasStatus && rows.length <= failedTriesIn(trial);
+  const hasFailedCall = writesOnce(group).some((one) => one.kind === "call" && one.place === trial.fault?.place);
+  return hasStatus ? rows.length <= failedTriesIn(trial) : hasFailedCall && rows.length <= errorsIn(trial);
 }
 
 /** The refusal of a plain duplicate does not count. A job may try again and again after one fault. */
 function failedTriesIn(trial: RouteTrial): number {
-  const { responses, identity } = trial.end;
+  const { identity } = trial.end;
   if (isDisturbed(trial)) return Infinity;
   const hasRivals = new Set(trial.sent).size > 1 || identity?.family === "limit";
-  return hasRivals ? responses.filter(({ reading }) => reading !== "success").length : 0;
+  return hasRivals ? errorsIn(trial) : 0;
+}
+
+function errorsIn({ end }: RouteTrial): number {
+  return end.responses.filter(({ reading }) => reading !== "success").length;
 }

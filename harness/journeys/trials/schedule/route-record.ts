@@ -12,6 +12,7 @@ import { trialsApart } from "../../play/recorded-group.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import type { ListedPhase } from "../phases.ts";
 import { gapInWords, PHASES } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
@@ -50,7 +51,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     ...group,
     restored: {
       ...group.restored,
-      gaps: [...run.gaps, ...unplayedGaps(journey, run.name, isWhole, problem && redacted(problem, secrets))],
+      gaps: [...run.gaps, ...unplayedGaps(journey, route, isWhole, problem && redacted(problem, secrets))],
       ...(isWhole && run.name === first && journey.lostRoutes.length > 0 && { lostRoutes: journey.lostRoutes }),
       ...(key && { key }),
       ...(unreached && { unreached }),
@@ -78,18 +79,26 @@ export function furtherRecordOf(journey: JourneyRun, route: JourneyRoute): Route
   return { ...group, restored: { ...group.restored, gaps: route.run.gaps } };
 }
 
-/** One for each phase that the route has not had. */
+/**
+ * One for each phase that the route has not had. If only the end of the run is the cause, a column keeps what its completed
+ * phases have earned. The last missing phase is undecided in any case, so such a route never passes.
+ */
 function unplayedGaps(
   { agenda }: JourneyRun,
-  route: string,
+  { run }: JourneyRoute,
   isWhole: boolean,
   problem: string | undefined,
 ): readonly CellGap[] {
-  return PHASES.filter(({ title }) => !agenda.doneOn(route).has(title)).map(({ situation }) =>
-    isWhole || problem
-      ? { situation, kind: "undecided", reason: problem ?? "the run ended before these trials" }
-      : { situation, kind: "partial", reason: "this command plays only some trials" },
-  );
+  const isDone = ({ title }: ListedPhase): boolean => agenda.doneOn(run.name).has(title);
+  return PHASES.filter((one) => !isDone(one)).map(({ situation }, index, { length }) => {
+    if (problem) return { situation, kind: "undecided", reason: problem };
+    if (!isWhole) return { situation, kind: "partial", reason: "this command plays only some trials" };
+    const hasBegun = PHASES.some((one) => one.situation === situation && isDone(one));
+    const hasEarned = hasBegun && run.trials.some(({ end }) => end.situation === situation);
+    return hasEarned && index < length - 1
+      ? { situation, kind: "partial", reason: "the run ended before its further trials" }
+      : { situation, kind: "undecided", reason: "the run ended before these trials" };
+  });
 }
 
 /** Adds what another environment has recorded about the same route. */
