@@ -226,3 +226,11 @@ test("a trial that was not reached has a footnote, and --verbose lists all", () 
   expect(briefReport(report, PLAIN)).toMatch(/^ {2}\d .*(not|never) reached/m);
   expect(terminalReport(report, PLAIN)).toContain("not reached: a lost reply");
 });
+
+test("a report with a question about a provider can be read again", () => {
+  const text = JSON.stringify(
+    reportOfRoutes([{ route: "POST /orders", end: { mergedCalls: ["POST /charges at bank"] } }]),
+  );
+  expect(text).toContain("dependencies.bank.ignoresKeys: true");
+  expect(reportSchema.safeParse(JSON.parse(text)).error).toBeUndefined();
+});

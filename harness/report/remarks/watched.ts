@@ -60,6 +60,7 @@ export function sqlWritesIn(watched: z.output<typeof watchedSchema> | undefined)
 const singleWarningSchema = z.strictObject({
   /** The table or column in question. Left out for other warnings, and by older releases. */
   name: z.string().optional(),
+  isAboutProvider: z.literal(true).optional().describe("It asks what a provider responds, or whether it honours keys"),
   column: z.string().optional().describe("For a question about a route: the column that its repeat changes again"),
   /** The harms that stay undecided until the target file settles the question. Left out: none. */
   harms: z.array(z.enum(HARM_IDS)).readonly().optional(),

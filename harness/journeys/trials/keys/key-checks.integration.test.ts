@@ -73,7 +73,7 @@ test("each route that breaks a promise fails by the check that an operation woul
     expect(rows.get(`POST /${route}`), route).toMatchObject({ result: "fail", reason: expect.stringContaining(check) });
   expect(stdout).toContain("contract strict");
   for (const name of ["report.html", "report.md", "junit.xml"])
-    expect(await read(name)).toContain("a journey declines no call");
+    expect(await read(name)).toContain("the test does not say which query changes the outcome");
 
   // A known failure covers one promise of one route, with one response.
   const known = knownFileOf([report]);
