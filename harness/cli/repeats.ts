@@ -11,6 +11,7 @@ import { engineOptionsOf } from "../api/run/engine-options.ts";
 import { prefixed } from "../api/run/run-parts.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
+import { isGenerated } from "../model/run/generated-plan.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
@@ -68,6 +69,9 @@ async function repeatAfter(
     const mustConfirm = number === options.times && countOf(earlier, "failed") === 0;
     const hasHeld = repeat.result === "held" && hasTrialHeld(judgement, ofRecipe.trial, violation);
     if (repeat.result === "failed" || (hasHeld && !mustConfirm)) return repeat;
+    // The scenario lacks the sequences of `fuzz`, so its pass would say nothing about this one.
+    if (!hasHeld && isGenerated(ofRecipe.trial))
+      return { result: "inconclusive", because: `its sequence could not be judged. Run ${violation.repeat}` };
   }
   const judgement = await runOnce(replay, number, options, signal);
   return judgement && unlessOfOthers((ofRecipe ? repeatIn : repeatWithoutRecipe)(judgement, violation), replay);

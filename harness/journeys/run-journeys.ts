@@ -1,6 +1,7 @@
 /** Tests each journey of the target file: records it, runs the trials of its routes, and writes them to the history. */
 
 import { addAbortListener } from "node:events";
+import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
 import { TrialTraces } from "../runner/trace/trial-traces.ts";
@@ -10,6 +11,7 @@ import { RestorableTarget } from "./play/restorable-target.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
 import { playRecipe } from "./trials/chosen-trials.ts";
+import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
 import { withQuestionedLines } from "./trials/journey-lines.ts";
 import { KeyChecks } from "./trials/keys/key-checks.ts";
 import { unchosenInWords } from "./trials/phases.ts";
@@ -25,6 +27,7 @@ import { Tiers } from "./trials/schedule/tiers.ts";
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
   const { only, chosen } = step;
+  const sequence = only?.trials.find(isGenerated);
   const isQuick = step.isQuick ?? false;
   const { stage, scenario } = tools;
   await using target = await RestorableTarget.open(stage);
@@ -71,6 +74,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
     let isDone = false;
     try {
       if (chosen?.isSurvey) await survey(journey);
+      else if (only && sequence) await replaySequence(journey, only.group, sequence, stage);
       else if (only) await playRecipe(journey, only, stage);
       else if (chosen?.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
       else {

@@ -1,10 +1,13 @@
 /** Experiments that show what the sequences of a route may have, so that no sequence asks more than the service promises. */
+import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import { POLL_MS_MAX } from "../../play/restorable-target.ts";
+import type { RouteRun } from "../../play/route-run.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import { payloadPlans } from "../keys/payload-plans.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
+import { handlerOf, tryAll } from "../own-trials.ts";
+import { errorTrials, sequenceTrial } from "../plans/route-plans.ts";
 import { siblingsOf } from "../requests/siblings.ts";
 
 /** In one sequence. A key must be kept for all of them. */
@@ -34,6 +37,15 @@ export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
     payloads: await refusedPayloadsOf(route),
     siblings: sibling ? [join(route, sibling)] : [],
   };
+}
+
+/** A lost reply to a call shows which stored times must not age, so call this before any sequence. */
+export async function tryLostReplies(run: RouteRun): Promise<void> {
+  const ofCalls = errorTrials(await handlerOf(run, run.name), true).filter((plan) => {
+    const { id, at } = faultOf(plan)?.fault ?? {};
+    return id === "reply-lost" && !at?.isLate;
+  });
+  await tryAll(run, ofCalls);
 }
 
 async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | undefined> {

@@ -12,19 +12,17 @@
 import { counted } from "../../../core/counted.ts";
 import { randomOf } from "../../../core/random.ts";
 import type { JourneyFuzz } from "../../../model/run/route-choice.ts";
-import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { ControlLost } from "../../play/control.ts";
 import { expiredTokenIn } from "../../play/expired-token.ts";
 import { hasKill } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { handlerOf, tryAll, tryBursts, tryRepeat } from "../own-trials.ts";
-import { errorTrials } from "../plans/route-plans.ts";
+import { tryBursts, tryRepeat } from "../own-trials.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import { cureByRestarts } from "../schedule/restart-cure.ts";
 import { Composer } from "./composer.ts";
-import { ingredientsOf } from "./ingredients.ts";
+import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 import { RouteSearch } from "./route-search.ts";
 
 /** A route draws sequences for this long, and then a control shows that its request still works. */
@@ -108,16 +106,12 @@ export class JourneySearch {
     search.spentMs += performance.now() - from;
   }
 
-  /** A sequence builds on a repeat and a burst. A lost reply to a call shows which stored times must not age. */
+  /** A sequence builds on a repeat and a burst. */
   async #prepare(route: JourneyRoute): Promise<Composer> {
     const { run } = route;
     await tryRepeat(run);
     await tryBursts(run, { isQuick: true, triesJob: false });
-    const ofCalls = errorTrials(await handlerOf(run, run.name), true).filter((plan) => {
-      const { id, at } = faultOf(plan)?.fault ?? {};
-      return id === "reply-lost" && !at?.isLate;
-    });
-    await tryAll(run, ofCalls);
+    await tryLostReplies(run);
     const composer = new Composer(run, await ingredientsOf(route), this.#mayKill);
     this.#composers.set(run, composer);
     return composer;

@@ -1,0 +1,24 @@
+/** Plays a failed sequence for `again`, after the experiments that its search has made. */
+import { Failure } from "../../../core/fail.ts";
+import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import type { KeptStage } from "../chosen-trials.ts";
+import { tryAll } from "../own-trials.ts";
+import type { JourneyRun } from "../schedule/journey-run.ts";
+import { cureByRestarts } from "../schedule/restart-cure.ts";
+import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
+
+export async function replaySequence(journey: JourneyRun, group: string, plan: GeneratedPlan, { keep }: KeptStage) {
+  await cureByRestarts(journey, await journey.record(({ name }) => name === group));
+  const route = journey.routes.get(group);
+  if (route === undefined || route.run.facts.notTested) return;
+  const { run } = route;
+  await tryLostReplies(run);
+  const missing = () => plan.steps.flatMap(membersIn).find((name) => !run.plays.requests.has(name));
+  if (missing()) await ingredientsOf(route);
+  if (missing()) throw new Failure("usage", `the journey no longer sends ${missing()}: run \`fuzz\` again`);
+  if (keep === undefined) return void (await run.confirm(plan));
+  // Clean plays follow a failure only while it is new. The copy is not shown.
+  await tryAll(run, [structuredClone(plan), plan]);
+  await keep(() => tryAll(run, [plan]));
+}
