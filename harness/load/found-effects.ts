@@ -6,8 +6,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { effectsQuery, type Ledger, ledgersIn } from "../detect/ground-truth/ledger.ts";
 import { WatchedDatabase } from "../detect/ground-truth/watched-database.ts";
-import { senseOfTable } from "../judge/footprints/usual-names.ts";
 import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
+import { senseOfTable } from "../model/run/usual-names.ts";
 import { choicesFor, isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";

@@ -5,7 +5,7 @@
  */
 
 import { leavesIn } from "../../detect/sample.ts";
-import { isRecordTable, senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { isRecordTable, senseOfTable } from "../../model/run/usual-names.ts";
 import { namesOfKey } from "../../model/target/key-forms.ts";
 import { mentions } from "../../store-proxy/held-session.ts";
 import type { TimedStatement } from "./statement-log.ts";

@@ -1,6 +1,6 @@
 /**
  * Does a journey of one request find the defects that operations find? `node dist/harness/dev/benchmarks/zoo-journeys.js
- * [id…]` prints the failures of each target of the zoo with a key. A whole run follows a quick one that passes.
+ * [id…]` prints the failures of each target of the zoo with a key. Each command follows only if the one before it passes.
  */
 import { spawnSync } from "node:child_process";
 import { mkdir } from "node:fs/promises";
@@ -11,6 +11,8 @@ import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { MAIN } from "../testing/command.ts";
 import { writeJourneyOf } from "../testing/zoo-journey.ts";
 
+const COMMANDS = ["run . --quick --bail", "run . --bail", "fuzz . --seed 1 --budget 90s"];
+
 const ids = process.argv.slice(2);
 const targets = (await zooTargets()).filter(
   ({ id, part }) => part === undefined && (ids.length === 0 || ids.includes(id)),
@@ -20,15 +22,15 @@ for (const target of targets) {
   const cwd = resolve("reports", "latest", "zoo-journeys", target.id);
   await mkdir(cwd, { recursive: true });
   if ((await writeJourneyOf(target.path, cwd, isAboutCalls(target))) === undefined) continue;
-  const run = (...flags: string[]) => spawnSync(process.execPath, [MAIN, "run", ".", ...flags], { cwd }).status;
-  const quick = run("--quick");
-  const status = quick === 0 ? run() : quick;
+  let [last, status]: [string, number | null] = ["", 0];
+  for (const command of COMMANDS) {
+    if (status !== 0) break;
+    [last, status] = [command, spawnSync(process.execPath, [MAIN, ...command.split(" ")], { cwd }).status];
+  }
   const report = await readReport(join(cwd, "reports", "latest", "report.json")).catch(() => undefined);
   const failures = report ? toldCauses(report).filter(({ isAdvice }) => !isAdvice) : [];
   const words = failures.map(({ lead }) => lead.route?.problem ?? `${lead.invariant} in ${lead.scenario}`);
-  process.stdout.write(
-    `${[target.id, quick === 0 ? "whole" : "quick", `exit ${status}`, words.join("; ")].join("\t")}\n`,
-  );
+  process.stdout.write(`${[target.id, last, `exit ${status}`, words.join("; ")].join("\t")}\n`);
 }
 
 function isAboutCalls({ declared, seenIn }: ZooTarget): boolean {

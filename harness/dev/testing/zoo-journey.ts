@@ -1,4 +1,4 @@
-/** Makes a journey of a shipped target: two users send its first operation once, each with a key of their own. */
+/** Makes a journey of a shipped target: two users send its first operation once with each credential, always with a new key. */
 import { randomUUID } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
@@ -11,14 +11,17 @@ import type { TargetFile } from "../../model/target/target.ts";
 const SOLD_OUT = 409;
 const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables", "limits"] as const;
 
-/** `needsCall`: it prefers an operation that calls the processor. Resolves to the new target file. Undefined: it has no key, or tests a group. */
+/** `needsCall`: it prefers an operation that calls the processor, or else one on an object. Resolves to the new target file. Undefined: it has no key, or tests a group. */
 export async function writeJourneyOf(path: string, folder: string, needsCall = false): Promise<string | undefined> {
   const file = parse(await readFile(path, "utf8"), { merge: true }) as TargetFile;
   const all = Object.values(file.operations ?? {});
-  const operation = all.find(({ downstream }) => needsCall && downstream) ?? all[0];
+  const operation =
+    all.find(({ downstream }) => needsCall && downstream) ?? all.find(({ setup }) => needsCall && setup) ?? all[0];
   if (operation === undefined || operation.once || operation.scheduled || operation.command || file.related)
     return undefined;
-  const users = Object.values(file.callers ?? {}).slice(0, 2);
+  const users = Object.values(file.callers ?? {})
+    .slice(0, 2)
+    .flatMap((user) => [user, ...(user.also ?? [])]);
   const steps = (users.length > 0 ? users : [{ headers: {} }]).flatMap(({ headers }, user): SavedStep[] => {
     const sent = (request: object): SavedStep["request"] => {
       const own = JSON.parse(filledIn(JSON.stringify(request), { operation: `order-of-user-${user}` }));

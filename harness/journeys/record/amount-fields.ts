@@ -1,9 +1,9 @@
 /** The fields of a recorded response that tell the client what was booked. A replay must not change them. */
 
-import { senseOfColumn } from "../../judge/footprints/usual-names.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
+import { senseOfColumn } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
 import { ID_FIELD } from "../play/readings.ts";

@@ -1,4 +1,6 @@
 /** What the judge knows about files. It treats those of one pattern like a table, apart from these rules. */
+
+import { isNamedAsBookkeeping } from "../../model/run/usual-names.ts";
 import {
   isFile,
   isListed,
@@ -10,7 +12,6 @@ import {
   type Trait,
   writeOf,
 } from "../../model/run/writes.ts";
-import { isNamedAsBookkeeping } from "./usual-names.ts";
 
 type Place = Site & { readonly traits: ReadonlySet<Trait> };
 

@@ -2,9 +2,10 @@
  * Weaker evidence that a write is an effect, and its name. A target file without `tables.undecided: inconclusive` cannot
  * fail on a question, so there these guesses turn the likeliest questions into failures. They never remove a question.
  */
+
+import { isNamedAsBookkeeping, senseOfColumn, senseOfTable } from "../../model/run/usual-names.ts";
 import { isInRedis } from "../../model/run/writes.ts";
 import { areTogether, type Measure } from "./measures.ts";
-import { isNamedAsBookkeeping, senseOfColumn, senseOfTable } from "./usual-names.ts";
 
 type Guessed = Measure & { readonly isWrittenByRefused: boolean; readonly isRepeatedUnprovoked: boolean };
 

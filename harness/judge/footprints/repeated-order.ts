@@ -1,7 +1,8 @@
 /** Tells an order that each retry inserts again from a log of requests, if the request has neither a marker nor an amount. */
+
+import { senseOfTable } from "../../model/run/usual-names.ts";
 import { mayBeGuessed } from "./guesses.ts";
 import { areTogether, type Measure } from "./measures.ts";
-import { senseOfTable } from "./usual-names.ts";
 
 type Observed = Parameters<typeof mayBeGuessed>[0];
 

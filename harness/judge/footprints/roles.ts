@@ -2,12 +2,13 @@
  * Decides what each write of a footprint is. A request log and a usage row that is billed with every retry look alike, so
  * only evidence or the target file decides. Without either, the write is `unclear`, and a deviation raises a question.
  */
+
+import { senseOfColumn } from "../../model/run/usual-names.ts";
 import { baseNameOf, isFile, isInRedis, isListed, type TableRules } from "../../model/run/writes.ts";
 import { isNamedAsSideFile } from "./files.ts";
 import { isLikelyEffect, isLikelyMain, isLikelyOrder } from "./guesses.ts";
 import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
 import { isRepeatedOrder } from "./repeated-order.ts";
-import { senseOfColumn } from "./usual-names.ts";
 import type { Bookings } from "./windows.ts";
 
 /** `query`: `effects` or `totals` reads the table, and decides which of its rows count. */

@@ -1,8 +1,8 @@
 /** Which sums stand for effects. Each try may add to a log, a cache, or a record of keys. */
 
 import { namedAmountsIn } from "../../journeys/judge/roles/names.ts";
-import { isRecordTable, senseOfColumn, senseOfTable } from "../../judge/footprints/usual-names.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../model/run/usual-names.ts";
 import { isListed } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { JourneyStep } from "./journey.ts";

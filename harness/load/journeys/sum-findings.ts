@@ -1,8 +1,8 @@
 /** Compares each sum with what the users were told. `harmsOf` decides. */
 
-import { isRecordTable, senseOfColumn, senseOfTable } from "../../judge/footprints/usual-names.ts";
 import { harmsOf } from "../../judge/ledger/harm.ts";
 import { routeAt } from "../../model/run/outbound.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../model/run/usual-names.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { Books } from "./books.ts";

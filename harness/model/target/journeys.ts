@@ -1,7 +1,8 @@
 /** `journeys` in a target file: the team's own tests, which each run records. */
+
 import { z } from "zod";
 import type { Contract } from "./contract.ts";
-import { field, text } from "./schema-text.ts";
+import { field, pointer, text } from "./schema-text.ts";
 import { setupRequest } from "./setup.ts";
 import { signSchema } from "./signature.ts";
 
@@ -66,7 +67,7 @@ export const journey = z.strictObject({
       "The longest pause of a process that holds a lease or a lock. Shorter leases expire in a trial, and both owners go on. 0: no such trial. Default: 600000",
     ),
   volatile: z
-    .array(text(/^\//, "a JSON pointer, such as /balance"))
+    .array(pointer)
     .optional()
     .describe("The fields in which a replay may have another amount than the first response, such as `/balance`"),
   retentionMs: z

@@ -3,7 +3,6 @@
  * a question of a failure. Only a snapshot of an earlier release still takes one as a note.
  */
 
-import { senseOfColumn, senseOfTable } from "../../../judge/footprints/usual-names.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import {
   isNumeric,
@@ -11,6 +10,7 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
+import { senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { differencesFrom, isExtraRow } from "../differences.ts";
 import { isOfEachTry, playsFor, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";

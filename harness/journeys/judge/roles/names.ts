@@ -3,8 +3,8 @@
  * a snapshot that lists the logs, it also makes a log of a table in which no promise and no quantity is at stake.
  */
 
-import { isRecordTable, senseOfColumn, senseOfTable } from "../../../judge/footprints/usual-names.ts";
 import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../../model/run/state-changes.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 
 const OF_ATTEMPTS =

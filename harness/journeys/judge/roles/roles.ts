@@ -3,9 +3,9 @@
  * snapshot lists it as a log. Only this folder reads names, and a name gives no role where a promise or a quantity is at stake.
  */
 
-import { senseOfTable } from "../../../judge/footprints/usual-names.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
+import { senseOfTable } from "../../../model/run/usual-names.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOnce } from "../right-ends.ts";

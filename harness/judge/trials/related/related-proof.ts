@@ -4,8 +4,8 @@
  */
 import type { RelatedTrial } from "../../../model/run/related.ts";
 import { EPOCH_SECONDS_MIN } from "../../../model/run/tolerances.ts";
+import { senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { isKeyless } from "../../../model/target/related.ts";
-import { senseOfColumn, senseOfTable } from "../../footprints/usual-names.ts";
 import type { Difference } from "./related-difference.ts";
 import type { Evidence, GroupEvidence } from "./related-evidence.ts";
 import { type Measure, minus } from "./related-measure.ts";

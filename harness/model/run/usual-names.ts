@@ -1,5 +1,5 @@
 /** Classifies tables and columns by their usual names. The judges of operations, of journeys, and of loads each say what a name may decide. */
-import { baseNameOf, FILE_TABLE, isFile } from "../../model/run/writes.ts";
+import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
 
