@@ -63,3 +63,15 @@ test("a key must cover each field and the object, and outlast a sign-in", { time
   for (const trial of ["another currency", "another urgent", "another object", "a second credential"])
     expect(failed[1]).toContain(trial);
 });
+
+test("a takeover must renew its lease, and a replay must be the user's own", { timeout: 300_000 }, async () => {
+  const { stdout, rows } = await run(
+    ["right", "unrenewed", "leaky"],
+    "each-call-fails,retries-after-failure,same-key-other-caller",
+  );
+  expect(
+    rows.map((row) => row?.result),
+    stdout,
+  ).toEqual(["pass", "fail", "fail"]);
+  expect(stdout).toContain("a retry got the result of another user");
+});

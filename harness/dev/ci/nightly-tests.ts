@@ -88,6 +88,9 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "a journey to token-restarts-after-release",
     ["a journey to takeover-only-once", "that was not drawn is a limit"],
   ],
+  "harness/journeys/providers.integration": [
+    ["without provider keys", "must cover each field", "must renew its lease"],
+  ],
   "harness/journeys/mocks.integration": [
     ["gets lines with which it passes", "own mock passes", "leaves only that route undecided"],
   ],

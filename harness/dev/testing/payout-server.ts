@@ -34,12 +34,15 @@ async function payOut(path: string, token: string, key: string, body: Record<str
   const hash = String(mistake === "careless" ? amount : [path, amount, currency, urgent]);
   const claim = await pool.query(
     `insert into idempotency_keys as old values ($1, $2, now() + interval '30 seconds') on conflict (key) do update
-     set lease_until = excluded.lease_until where old.wire is null and old.hash = $2 and old.lease_until < now()
+     set lease_until = ${mistake === "unrenewed" ? "old" : "excluded"}.lease_until where old.wire is null and old.hash = $2 and old.lease_until < now()
      returning xmax <> 0 as taken`,
     [scoped, hash],
   );
   if (claim.rowCount === 0) {
-    const [old] = (await pool.query("select hash, wire from idempotency_keys where key = $1", [scoped])).rows;
+    const pattern = mistake === "leaky" ? `% ${key}` : scoped;
+    const [old] = (
+      await pool.query("select hash, wire from idempotency_keys where key like $1 order by lease_until", [pattern])
+    ).rows;
     return old.hash !== hash ? [422] : old.wire ? [201, { id: old.wire }] : [409];
   }
   const reference = `${mistake === "unscoped" ? "" : user}${key}`;

@@ -32,7 +32,7 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
   const { steps, kind } = play.trial.plan;
   for (const [index, step] of steps.entries()) {
     if (index > 0) await target.settle(quietMs, pollMsMax);
-    if (step.do === "fail" && step.agedMs !== undefined) {
+    if ("agedMs" in step) {
       await play.ageTo(step.agedMs, false);
       // The step takes a new lease, which must be able to run out too.
       delete play.end.agedMs;

@@ -28,6 +28,7 @@ export function damageOfTrial(outcome: Outcome): Damage {
     worst && damageOf(group, worst),
     hasPassedLimit(outcome) && "wrong-amount",
     kind === "not-refused" && (keyUse === undefined || keyUse.by === "payload" ? "lost-write" : "foreign-data"),
+    kind === "several-results" && keyUse?.by === "user" && "foreign-data",
     lacksItsWrite(outcome) && "lost-write",
   ];
   return DAMAGES.find((damage) => found.includes(damage)) ?? "other";

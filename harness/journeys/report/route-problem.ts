@@ -43,7 +43,10 @@ export function problemOf(outcome: Outcome): string {
   if (kind === "not-refused") return ofUsedKey(outcome);
   if (hasSecondCredential(trial) && worst)
     return "the request ran again when its user retried with a second credential";
-  if (kind === "shared-provider-key") return "the provider acted only for the first of two users who sent the same key";
+  if (kind === "shared-provider-key")
+    return `the provider acted only for the first of two ${outcome.keyUse ? "users who sent the same key" : "requests with different keys"}`;
+  if (kind === "several-results" && outcome.keyUse?.by === "user")
+    return "a retry got the result of another user with the same key";
   const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";
   return `${whatHappened(outcome)} ${occasionOf(outcome)}${repeat}${worst ? ` (${figuresOf(outcome, worst)})` : ""}`;
 }

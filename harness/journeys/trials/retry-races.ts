@@ -1,7 +1,12 @@
-/** A retry after an error may take over the key by statements that no clean play has. A second retry races with those. */
+/**
+ * A retry after an error takes over the key, at once or when its lease has run out. A second retry races with the statements
+ * of that takeover, which no clean play has. It also comes just before the effect, when the takeover must keep it out.
+ */
 
 import { trialOf } from "../../plan/trials/trial-steps.ts";
+import { AGES_MS } from "../play/ending/ending.ts";
 import { failAt } from "../play/play-steps.ts";
+import { isSamePoint } from "../play/point-names.ts";
 import type { Phase } from "./journey-route.ts";
 import { effectPoint } from "./keys/key-experiments.ts";
 import { handlerOf } from "./own-trials.ts";
@@ -16,21 +21,33 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
   const fault = { id: at.kind === "call" ? "call-failed" : "write-refused", at } as const;
   const failing = { do: "fail", member: name, fault } as const;
   let heard: readonly HeardPoint[] = [];
+  let aged: { readonly agedMs: number } | undefined;
   await plays.send(trialOf("clean", [failing]), async (play) => {
     if (!(await failAt(play, failing)) || play.open.length === 0) return;
     await plays.target.settle(plays.quietMs);
-    plays.target.gate.reset();
-    await play.send([name], 0);
-    heard = [...plays.target.gate.heard];
+    for (const agedMs of [0, AGES_MS.lease, AGES_MS.claim]) {
+      if (agedMs > 0) await play.ageTo(agedMs, false);
+      plays.target.gate.reset();
+      await play.send([name], 0);
+      if (agedMs > 0 && play.open.length > 0) continue;
+      heard = [...plays.target.gate.heard];
+      if (agedMs > 0) aged = { agedMs };
+      if (play.open.length === 0 || play.isHanging) return;
+    }
   });
   const usual = (await handlerOf(run, name)).points.map((one) => one.at.statement?.name);
   const own = heard.filter(
     ({ at: one }) => one.kind === "write" && !one.isLate && !usual.includes(one.statement?.name),
   );
-  for (const point of own.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"])) {
-    const race = { do: "overtake", members: [name, name], at: point.at } as const;
-    // A takeover may spare a completed key, and still take one that is in progress.
-    for (const step of [race, { ...race, untilPassed: true } as const])
-      await run.try(trialOf("fault", [failing, step]));
-  }
+  const race = { do: "overtake", members: [name, name], ...aged } as const;
+  // A takeover may spare a completed key, and still take one that is in progress.
+  const atTakeover = own.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]).flatMap((one) => [
+    { ...race, at: one.at },
+    { ...race, at: one.at, untilPassed: true as const },
+  ]);
+  const isTakeover = aged !== undefined || own.length > 0;
+  const atEffect = isTakeover && heard.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
+  // A sweep of the service may take an old key over before the retry does.
+  const isGuess = aged !== undefined && plays.target.polls.size > 0;
+  for (const step of [...atTakeover, ...atEffect]) await run.try(trialOf("fault", [failing, step]), { isGuess });
 };

@@ -3,6 +3,9 @@ import { olderMemberFacts } from "./older-files.ts";
 import type { RelatedTrial } from "./related.ts";
 import type { RouteFacts } from "./route-facts.ts";
 
+/** Ends the name of a copy of a request that differs only in its key. */
+export const NEW_KEY = "with a new key";
+
 export type KeyUse =
   | { readonly by: "payload"; readonly field: string }
   | { readonly by: "user" }

@@ -52,6 +52,8 @@ export type ObjectStep =
       readonly pauseMs?: number;
       /** The first one goes on as soon as the second one has passed the same point, so both work at once. */
       readonly untilPassed?: true;
+      /** So much time passes before the first member is sent. */
+      readonly agedMs?: number;
     }
   /** The statements of two members run in this order. */
   | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }

@@ -40,10 +40,8 @@ export function unscopedProviderKey({ violation, deeds }: Seen): Repair | undefi
     id: "provider-key-per-operation",
     about: deeds.findLast(isCall)?.step,
     title: "make the provider key from the user and the key",
-    text: "All of your users share one account at the provider. So put the id of the user into each key and reference that you send there.",
-    facts: [
-      "With a key of their own, the second user causes an effect at the provider. With the first user's key, they cause none.",
-    ],
+    text: "Each operation needs its own key and reference at the provider, where all of your users share one account. Make them from the user's id and key, and never from the payload.",
+    facts: ["The second request is another operation, and it causes no effect at the provider."],
   };
 }
 

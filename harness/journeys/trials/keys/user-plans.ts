@@ -26,6 +26,7 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
     const isUnclear = effect === "same" && isSameUser === undefined;
     if (effect !== "same" || (await takesEffect(route, isUnclear ? other : withNewKey({ ...request, ...other }, 1))))
       plans.push(await planOf(route, [name], other));
+    if (effect === "other") plans.push(...(await retryPlans(route, other)));
   }
   const later = others.some(({ effect }) => effect === "other")
     ? []
@@ -91,6 +92,14 @@ async function planOf(route: JourneyRoute, first: readonly string[], other: OfOt
     if (callsIn(both) > callsIn(before)) expects.push([...first, join(route, withNewKey({ ...request, ...other }, 1))]);
   }
   return sequenceTrial("variation", sent, { ...from, expects });
+}
+
+/** A service may scope its claims by user, and still look up a replay by the key alone. */
+async function retryPlans(route: JourneyRoute, other: OfOtherUser): Promise<readonly TrialPlan[]> {
+  const { name } = route.run;
+  const second = join(route, other);
+  if (!(await takesEffect(route, other))) return [];
+  return [sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] })];
 }
 
 /** The test signs this user in only later, so the key comes then. */

@@ -7,6 +7,7 @@ import { POLL_MS_MAX } from "../../play/restorable-target.ts";
 import type { Sweep } from "../../play/sweeps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
+import { deletesOldRows } from "./cleanup-in-code.ts";
 
 /** Limits for the wait until a statement that deletes comes again. */
 export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
@@ -61,6 +62,15 @@ export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
   const tables = (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
   const isStep = (sweep: Sweep): boolean => points.some(({ at }) => at.statement?.name === sweep.name);
   return gate.sweeps.on(tables).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
+}
+
+/** The code deletes old rows from the table of its keys, in SQL or through a model, but no such statement has come. */
+export async function hasUnheardCleanup(route: JourneyRoute): Promise<boolean> {
+  const { plays, facts } = route.run;
+  if ((await sweepsOf(route)).some(({ deletes }) => deletes)) return false;
+  const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
+  const texts = plays.tools.stage.target.texts?.() ?? [];
+  return holders.some((place) => texts.some(({ text }) => deletesOldRows(text, baseNameOf(place))));
 }
 
 /** Each new row may be the record of the key, and each row that comes and goes may be its lock. */

@@ -1,11 +1,12 @@
 /** Measures for how long a service remembers a key, and repeats the request late in the time that it must last. */
+
 import { spanText } from "../../../core/span-text.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import { Play } from "../../play/play.ts";
 import { POLL_MS_MAX } from "../../play/restorable-target.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
-import { aged, CLEANUP_MS_MAX, justCompleted, sweepsOf } from "./aged-key.ts";
+import { aged, CLEANUP_MS_MAX, hasUnheardCleanup, justCompleted, sweepsOf } from "./aged-key.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "./key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
 
@@ -30,6 +31,7 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   const isUnswept = (await sweepsOf(route)).some(({ deletes, isOverdue }) => deletes && isOverdue);
   if (bounds === undefined && isUnswept) return leaveOut(route, SLOW_CLEANUP);
   noteCheck(route, "expired-retention", { got: bounds ? `≤ ${spanText(bounds.withinMs)}` : "no cleanup seen" });
+  if (await hasUnheardCleanup(route)) run.noteGap("expiry", "limit", SLOW_CLEANUP);
   const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
   const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
   if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });

@@ -1,5 +1,6 @@
 /** Copies of a recorded request with one thing changed: its user, its key, or its object. */
 
+import { NEW_KEY } from "../../../model/run/key-use.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isSecretHeader } from "../../../model/target/secret-names.ts";
@@ -58,7 +59,7 @@ export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
   if (one.key === undefined) return one;
   const digits = String(number).padStart(2, "0");
   const key = nudged(one.key.slice(0, -2)) + digits;
-  return withKey(one, number === 1 ? "with a new key" : `with new key ${number}`, key);
+  return withKey(one, number === 1 ? NEW_KEY : `with new key ${number}`, key);
 }
 
 /** The other request, for the row that this one changes. Undefined: they change no two rows of one table that they name. */

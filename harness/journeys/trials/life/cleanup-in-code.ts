@@ -1,0 +1,14 @@
+/** Finds a cleanup in source code. That guess can only take a tick away. */
+
+/** The parts of one statement are this close to its word `delete`. */
+const NEAR_CHARACTERS = 120;
+const IS_OLDER = /(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|(at|time|date)Before/i;
+
+export function deletesOldRows(code: string, table: string): boolean {
+  const plain = (text: string): string => text.toLowerCase().replaceAll("_", "");
+  const model = plain(table).replace(/s$/, "");
+  return [...code.matchAll(/(?<!\bon )delete|destroy/gi)].some(({ index }) => {
+    const near = code.slice(Math.max(0, index - NEAR_CHARACTERS), index + NEAR_CHARACTERS);
+    return plain(near).includes(model) && IS_OLDER.test(near);
+  });
+}
