@@ -214,7 +214,7 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
 
 function serverError({ trial }: Comparison): Finding | null {
   const error = trial.end.responses.find(({ status }) => status >= 500 || status === 0);
-  const mayCauseError = trial.fault || trial.kind === "order" || trial.kind === "early";
+  const mayCauseError = trial.fault || trial.end.hasLateFault || trial.kind === "order" || trial.kind === "early";
   if (mayCauseError || error === undefined) return null;
   return {
     kind: "server-error",

@@ -47,17 +47,19 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
 
 async function overtake(
   play: Play,
-  { members: [held = "", other], at, isAfter, pauseMs, untilPassed }: StepOf<"overtake">,
+  { members: [held = "", other], at, isAfter, pauseMs, untilPassed, thenFails }: StepOf<"overtake">,
 ): Promise<boolean> {
   const rival = new Rival(play, other);
-  const spring = async (process: Process): Promise<"go"> => {
+  const spring: Trap["spring"] = async (process) => {
     if (pauseMs !== undefined) {
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
     }
     // Between a reply and the next statement only the memory of that process can change.
     await rival.run(isAfter ? Number(process) || 0 : 1, untilPassed && at);
-    return "go";
+    if (!thenFails || play.open.length > 0) return "go";
+    play.end.hasLateFault = true;
+    return "fail";
   };
   const trap = new SetTrap(play, { at, isAfter: isAfter ?? false, spring });
   try {

@@ -5,7 +5,7 @@ import type { RouteRun } from "../play/route-run.ts";
 import { isHeard, LEFT_BY_QUICK, UNHEARD } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
-import { leasePoints, leaseTrial } from "./plans/lease-plans.ts";
+import { lateFailureTrial, leasePoints, leaseTrial } from "./plans/lease-plans.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
 
 /** Stored times age in whole seconds. */
@@ -33,8 +33,12 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
     else if (leasePoints(handler, true, isQuick).length > 0) run.noteGap("lease", "limit", LEFT_BY_QUICK);
     else run.noteGap("lease", "impossible", "it commits no claim before its work");
   }
+  const failing = plays.main.onceBy
+    ? ofRequest.filter(({ at }, index) => !isQuick || index === 0 || at.kind === "call")
+    : [];
   const plans = [
     ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
+    ...(safeMs === undefined ? [] : failing.map((point) => lateFailureTrial(name, point, safeMs))),
     ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),
   ];
   await tryAll(run, plans);

@@ -147,6 +147,8 @@ export interface TrialEnd {
   readonly hasBlindCall?: true;
   /** As in its fault. */
   readonly isStrict?: true;
+  /** That owner then got an error, when its successor had finished. */
+  readonly hasLateFault?: true;
   /** As in its plan. */
   readonly expects?: readonly (readonly string[])[];
   /** Its fault or its hold came in the work after the response. */

@@ -52,6 +52,8 @@ export type ObjectStep =
       readonly pauseMs?: number;
       /** The first one goes on as soon as the second one has passed the same point, so both work at once. */
       readonly untilPassed?: true;
+      /** If the second one has succeeded meanwhile, the statement or call of the first one fails. */
+      readonly thenFails?: true;
       /** So much time passes before the first member is sent. */
       readonly agedMs?: number;
     }

@@ -76,7 +76,7 @@ function wordsOf(step: ObjectStep): string {
   if (step.do === "overtake") {
     const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
     if (step.pauseMs !== undefined)
-      return `${names[0]} paused for ${Math.round(step.pauseMs / 1000)} s before the ${pointInWords(step.at)}, with ${other} meanwhile`;
+      return `${names[0]} paused for ${Math.round(step.pauseMs / 1000)} s before the ${pointInWords(step.at)}, with ${other} meanwhile${step.thenFails ? ", and then an error there" : ""}`;
     if (step.untilPassed) return `${names[0]} and ${other} together at the ${pointInWords(step.at)}`;
     return `${names[0]} with ${other} ${step.isAfter ? "right after" : "before"} the ${pointInWords(step.at)}`;
   }

@@ -110,8 +110,10 @@ async function verdictOf(id: string, only: string) {
 test.each([
   ["claim-not-durable", "database-crash", "fail"],
   ["region-decides", "retry-after-answer", "fail"],
+  ["release-by-anyone", "expired-lease", "fail"],
+  ["provider-key-from-payment", "same-key-other-resource", "fail"],
   ["disconnect-releases-key", "disconnect-during-call", "fail"],
-  ["reference", `${OF_CALLS},database-crash,expired-retention`, "pass"],
+  ["reference", `${OF_CALLS},database-crash,expired-retention,expired-lease`, "pass"],
 ])(
   "the life of a key in %s, with %s, is a %s",
   async (id, only, verdict) => {

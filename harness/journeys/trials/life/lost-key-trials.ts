@@ -33,6 +33,8 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
   const { database } = plays.tools.stage.running.controls;
   if (hasClientKey(route))
     run.omitted.add("no key was tested under load or at a rate limit of the service: use `idemproof load`");
+  if (hasClientKey(route) && plays.target.polls.size > 0)
+    run.omitted.add("no background recovery of an abandoned key was paused beyond its own lease");
   if (database?.crash === undefined)
     return run.noteGap("crash", "partial", "no database crashed: that needs a PostgreSQL that Idemproof starts");
   if (plays.restoring.restarts || run.hasFailed("repeat") || run.hasFailed("late-repeat")) return;

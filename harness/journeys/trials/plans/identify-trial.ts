@@ -37,7 +37,11 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
     return { family: "fault", name, ...nthOf(step.fault.at), ...(step.hasDuplicate && { hasDuplicate: true }) };
   }
   if (step?.do === "overtake" && step.pauseMs !== undefined)
-    return { family: "lease", name: `an expired lease before ${pointName(step.at)}`, ...nthOf(step.at) };
+    return {
+      family: "lease",
+      name: `an expired lease ${step.thenFails ? "and an error at" : "before"} ${pointName(step.at)}`,
+      ...nthOf(step.at),
+    };
   if (hasSecondCredential({ sent })) return { family: "late-repeat", name: "a repeat with a second credential" };
   if (kind === "order") return { family: "order", name: `coming after ${partner ?? restored.route}` };
   if (kind === "early") return { family: "order", name: `an early ${partner ?? restored.route}` };

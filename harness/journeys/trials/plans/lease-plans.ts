@@ -18,6 +18,11 @@ export function leaseTrial(member: string, { at }: HeardPoint, pauseMs: number):
   return trialOf("interleaving", [{ do: "overtake", members: at.isLate ? [member] : [member, member], at, pauseMs }]);
 }
 
+/** The former owner fails after its successor has finished. It must not release the key, or undo that work. */
+export function lateFailureTrial(member: string, { at }: HeardPoint, pauseMs: number): TrialPlan {
+  return trialOf("interleaving", [{ do: "overtake", members: [member, member], at, pauseMs, thenFails: true }]);
+}
+
 /** These steps have committed what may be a claim. It cannot be made older while their transaction locks its table. */
 function canExpire(before: readonly HeardPoint[]): boolean {
   const committed = before.flatMap(({ commits = [] }) => commits);
