@@ -13,6 +13,7 @@ export const NIGHTLY_FILES: readonly string[] = [
   "harness/dev/benchmarks/explore.long",
   "harness/dev/benchmarks/load.long",
   "harness/dev/shapes/sqlite-balance.integration",
+  "harness/init/workflow/workflow.long",
   "harness/journeys/record/suite/python-clients.long",
 ];
 
@@ -42,6 +43,10 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
     "harness/dev/shapes/service/service.integration",
   ],
   ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
+  ["own-causes", "large-services", "trials/retry-races"].map((one) => `harness/journeys/${one}.integration`),
+  ["life/key-life", "fuzz/fuzz"].map((one) => `harness/journeys/trials/${one}.integration`),
+  ["true-pass", "trials/keys/key-checks"].map((one) => `harness/journeys/${one}.integration`),
+  ["cli/lines", "judge/fit/contract-fit", "init/journeys/journeys"].map((one) => `harness/${one}.integration`),
 
   ["harness/load/command/traffic.long", "harness/load/command/watching.long", "harness/load/command/keyless.long"],
   ["harness/init/init.long", "harness/cli/again.long", "harness/cli/without-failpoints.long"],
@@ -110,7 +115,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     "that a command is a suite",
   ],
   "harness/journeys/true-pass.integration": [
-    ["named as logs,", "named as logs beside", "named as records of keys", "named without a meaning"],
+    "no broken route passes",
     ["each defect of the studio fails", "the repaired studio passes"],
     ["the tries of a job need no answer", "while the snapshot lists it"],
   ],
