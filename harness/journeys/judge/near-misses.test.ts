@@ -204,3 +204,11 @@ test("a repeat that deletes a row is a question, also if the first request has m
     asked([row("likes")], [row("likes"), row("likes")]),
   ]).toEqual([1, 1, 0]);
 });
+
+test("a repeat with an old key may renew its claim, unless that row is its only write", () => {
+  const old = played("A201", [expiring()], { kind: "repeat" }, { expects: [[]], identity: { family: "retention" } });
+  const found = [[expiring(), order()], [expiring()]].map((once) =>
+    assess(keyed(once, seen({ holdsKey: ["redis:a:*"] })), old),
+  );
+  expect(found.map((one) => one && levelOf(one))).toEqual(["note", "failure"]);
+});

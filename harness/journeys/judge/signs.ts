@@ -32,7 +32,14 @@ export function isLeftLock({ group, trial, clean, difference }: Found): boolean 
   const hasTime = change.times !== undefined || Object.values(change.cells).includes("<today>");
   const expires = change.expires || (hasTime && group.restored.evidence?.transient.includes(change.place) === true);
   const isLeft = isDisturbed(trial) && isExtraRow(difference) && usualRows(group, clean, change.place).length === 0;
-  return isLeft && expires && !hasClearQuantity(group, difference);
+  return (isLeft || isRenewedClaim(group, trial, difference)) && expires && !hasClearQuantity(group, difference);
+}
+
+/** A repeat with an old key claims it again before it finds the result. A second execution would show in a lasting write. */
+function isRenewedClaim(group: RouteGroup, trial: RouteTrial, difference: StateDifference): boolean {
+  const isOfOldKey =
+    trial.end.identity?.family === "retention" && isExtraRow(difference) && holdsKey(group, difference);
+  return isOfOldKey && writesOnce(group).some(({ expires, place }) => !expires && place !== difference.change.place);
 }
 
 /** Beside the records, nothing is missing, each balance is right, and the further rows of a table add up to zero. */
