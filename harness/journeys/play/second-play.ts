@@ -13,6 +13,7 @@ const PLAYS_MAX = { burst: 8, other: 6, recipe: 2 };
 export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: Played): Promise<Played | null> {
   const most = PLAYS_MAX[plan.kind === "at-once" ? "burst" : first || plan.isIntermittent ? "other" : "recipe"];
   const right: Played[] = [];
+  const sighting = String(first?.review.sites);
   let hasAwaitedTimers = false;
   // A surplus may be the late write of another trial. A further such write must not confirm it.
   const awaitTimers = async (): Promise<void> => {
@@ -32,11 +33,13 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
       return second;
     }
     right.push(second);
+    if (plan.kind === "fault" && player.unconfirmed.has(sighting)) break;
     // A race gets one more chance to take another course.
     const isEnough = plan.kind === "fault" || (plan.kind !== "at-once" && right.length > 1);
     if (isEnough && (first ? hasRecovered(second, first.review) : !plan.isIntermittent)) break;
     if (first?.review.hasSurplus && plan.kind !== "at-once") await awaitTimers();
   }
+  if (first && plan.kind === "fault" && right.length === most) player.unconfirmed.add(sighting);
   return right.at(-1) ?? null;
 }
 

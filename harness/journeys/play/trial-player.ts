@@ -47,6 +47,8 @@ export class TrialPlayer {
   readonly route: PlayedRoute;
   /** The last play, if it did not reach its hold or fault. */
   missedPlay: Play | undefined;
+  /** What a fault has left once, and in none of its further plays. The same sighting after another fault gets one more play. */
+  readonly unconfirmed = new Set<string>();
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
   #refusesWith429 = false;
 
