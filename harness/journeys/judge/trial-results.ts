@@ -25,7 +25,7 @@ export function trialResults(group: RouteGroup): readonly (readonly [RouteTrial,
   });
 }
 
-/** The worst difference or response. Empty if there is none. */
+/** Describes the worst difference or wrong response of a trial. A right trial gives an empty text. */
 export function findingInWords(found: Assessment): string {
   const worst = found.differences.find(({ level }) => level === levelOf(found));
   if (worst === undefined) return found.response?.found ?? "";

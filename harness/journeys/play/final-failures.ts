@@ -5,7 +5,7 @@ import type { Play } from "./play.ts";
 import { POLL_MS_MAX } from "./restorable-target.ts";
 
 const ADMITS_FAILURE = /declin|fail|denied|reject|refus|unpaid|cancel|error|\bdead\b|requires.payment|\bfalse\b/gi;
-/** A job that has tried again so often is taken to try for ever. */
+/** After this many retries, the run assumes that the job never gives up. */
 const RETRIES_MAX = 12;
 /** Limit for a backoff in the memory of a process. */
 const BACKOFF_MS = 2_500;

@@ -24,19 +24,23 @@ export function looksLikeFailedTry({ group, trial, clean, difference }: Found): 
   const { change } = difference;
   const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
   if (!isTry || !isExtraRow(difference) || usualRows(group, clean, change.place).some(saysFailed)) return false;
-  const states = Object.fromEntries(Object.entries(change.cells).filter(([column]) => isState(column)));
-  return saysFailed(movesAmount(group, difference) && failedTriesIn(trial) === 0 ? { cells: states } : change);
+  return movesAmount(group, difference) && failedTriesIn(trial) === 0 ? hasFailedStatus(change) : saysFailed(change);
 }
 
 export function isFailedTry(found: Found): boolean {
   const { group, trial, difference, differences } = found;
   if (!looksLikeFailedTry(found)) return false;
   if (!movesAmount(group, difference)) return true;
-  const { place, cells } = difference.change;
-  const hasStatus = Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
-  const rows = differences.filter((one) => isExtraRow(one) && one.change.place === place);
+  const { change } = difference;
+  const rows = differences.filter((one) => isExtraRow(one) && one.change.place === change.place);
   const hasFailedCall = writesOnce(group).some((one) => one.kind === "call" && one.place === trial.fault?.place);
-  return hasStatus ? rows.length <= failedTriesIn(trial) : hasFailedCall && rows.length <= errorsIn(trial);
+  return hasFailedStatus(change)
+    ? rows.length <= failedTriesIn(trial)
+    : hasFailedCall && rows.length <= errorsIn(trial);
+}
+
+function hasFailedStatus({ cells }: StateChange): boolean {
+  return Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
 }
 
 /** The refusal of a plain duplicate does not count. A job may try again and again after one fault. */
