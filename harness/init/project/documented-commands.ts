@@ -81,12 +81,23 @@ export function documentedSubcommands(files: ProjectFiles): readonly string[] {
 
 /** The one with which the image of the project starts, such as `serve` in `CMD ["serve"]`. */
 export function imageSubcommand(files: ProjectFiles): string | undefined {
-  const lines = files.text(files.paths.find((path) => /^dockerfile$/i.test(path)) ?? "").split("\n");
-  const [entry, command] = ["ENTRYPOINT ", "CMD "].map((word) => lines.findLast((line) => line.startsWith(word)) ?? "");
-  const [program = "", word = ""] = [entry, command].flatMap((line = "") => inOneLine(line.trim()).match(/\S+/g) ?? []);
+  const [program = "", word = ""] = imageWords(files);
   // A script or a wrapper takes the name of the program.
   const isOwn = isSubcommand(word) && !/sh$|init$|tini$|(^|\/)go$/.test(program);
   return isOwn && files.find(new RegExp(`"${word}[" ]`)) ? word : undefined;
+}
+
+/** The web process of the Procfile, and then the command of the image. */
+export function deployedCommands(files: ProjectFiles): readonly string[] {
+  return [/^web:\s*(.+)/m.exec(files.text("Procfile"))?.[1] ?? "", imageWords(files).join(" ")].filter(Boolean);
+}
+
+function imageWords(files: ProjectFiles): readonly string[] {
+  const text = files.text(files.paths.find((path) => /^dockerfile$/i.test(path)) ?? "");
+  const lines = text.replaceAll(/\\\r?\n/g, " ").split("\n");
+  return ["ENTRYPOINT ", "CMD "]
+    .map((word) => lines.findLast((line) => line.startsWith(word)) ?? "")
+    .flatMap((line) => inOneLine(line.trim()).match(/\S+/g) ?? []);
 }
 
 /** Such as `serve`. */

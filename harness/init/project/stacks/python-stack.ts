@@ -9,6 +9,7 @@ import { scheduledJobsIn } from "../scheduled-jobs.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "../settings/hooks.ts";
 import { djangoSettings } from "./django-settings.ts";
 import { environmentOf, inEnvironment, installedPackages } from "./python-environment.ts";
+import { gunicornCommand, productionCommand } from "./python-servers.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 
 const REQUIREMENTS = /^requirements(\.txt|[/_-](base|prod\w*|dev\w*|local)\.txt)$/;
@@ -20,8 +21,12 @@ const SCHEMES = {
 } as const;
 const MADE = /^([ \t]*)(\w+)(?::[^=\n]+)?\s*=\s*(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m;
 
-/** `root`: the folder from which its modules are imported. */
-type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "files"> & { readonly root: string };
+type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "files"> & {
+  /** The folder from which its modules are imported. */
+  readonly root: string;
+  /** The application for gunicorn, if `command` starts a development server. */
+  readonly wsgi?: string;
+};
 
 export function pythonStack(files: ProjectFiles): Stack | null {
   const own = files.paths.filter((path) => REQUIREMENTS.test(path));
@@ -41,10 +46,16 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     /(^|\/)(package\.json|requirements\.txt|pyproject\.toml)$/.test(path),
   );
   if (found === null || (!isDeclared && (hasOtherList || applicationOf(files) === null))) return null;
-  const { root, ...server } = found;
+  const { root, wsgi, ...server } = found;
+  const command =
+    productionCommand(files, listed, root) ??
+    (wsgi !== undefined && /gunicorn/i.test(listed) ? gunicornCommand(wsgi) : server.command);
   const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
   const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
-  const local = (command: string): string => inEnvironment(bin, command);
+  const local = (one: string): string => inEnvironment(bin, one);
+  // Only two other commands are tried, so the line that `command` was made from must not take a turn.
+  const isSameServer = (one: string): boolean =>
+    ![command, one].includes(server.command) && one.split(" ")[0] === command.split(" ")[0];
   const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
   const running = (one?: SourceFile): string | undefined =>
     one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
@@ -85,8 +96,10 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     install,
     migrate: migrate && local(migrate),
     seed: seed && local(seed),
-    command: local(server.command),
-    otherCommands: commands.filter((one) => one !== server.command).map(local),
+    command: local(command),
+    otherCommands: [...new Set([server.command, ...commands])]
+      .filter((one) => one !== command && !isSameServer(one))
+      .map(local),
     workers: celery
       ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) }
       : Object.fromEntries(
@@ -149,7 +162,8 @@ function applicationOf(files: ProjectFiles): Server | null {
   const isFactory = indent !== "" && called === undefined;
   const command =
     kind === "Flask" ? `flask --app ${application} run` : `uvicorn ${application}${isFactory ? " --factory" : ""}`;
-  return { title: kind, command: `${command} --port \${port}`, root };
+  const wsgi = `${application}${isFactory ? "()" : ""}`;
+  return { title: kind, command: `${command} --port \${port}`, root, ...(kind === "Flask" && { wsgi }) };
 }
 
 /** A server without a framework that `init` knows. */
@@ -167,7 +181,7 @@ function djangoOf(files: ProjectFiles, libraries: string): Server | null {
   const hasGunicorn = wsgi !== undefined && /gunicorn/i.test(libraries);
   if (manage === undefined && !hasGunicorn) return null;
   const command = hasGunicorn
-    ? `gunicorn ${moduleOf(wsgi, root)}:${wsgi.match[1]} --bind 127.0.0.1:\${port} --threads 20`
+    ? gunicornCommand(`${moduleOf(wsgi, root)}:${wsgi.match[1]}`)
     : `python3 ${manage} runserver --noreload 127.0.0.1:\${port}`;
   if (manage === undefined) return { title: "Django", command, root };
   const [, settings] = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(files.text(manage)) ?? [];
