@@ -133,7 +133,7 @@ test.each([
   [["run", "--rounds", "0"], "Expected a whole number from 1 to"],
   [["run", "no-such.yaml"], "no-such.yaml: the target file cannot be read"],
   [["run", "--url", "http://example.com", "--request", "POST /orders"], "--allow-host example.com"],
-  [["run", "--url", "nonsense", "--request", "POST /orders"], "urls"],
+  [["run", "--url", "nonsense", "--request", "POST /orders"], "--url: found"],
   [["run", "--url", "http://127.0.0.1:1", "--request", "orders"], "expected a method and a path"],
   [["run", "--url", "http://127.0.0.1:1", "--request", "POST /orders"], "ECONNREFUSED"],
   [

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { rememberReportFolder } from "../api/reports/last-page.ts";
+import { isDirect } from "../api/target/direct-options.ts";
 import { adviseAtDeadline } from "../terminal/interruption.ts";
 import { noticeOwnTarget } from "./output/notice.ts";
 import { unjudgedLines } from "./unjudged-histories.ts";
@@ -11,7 +12,7 @@ const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const
 
 export function beforeCommand(command: Command): void {
   const name = WITH_DEFAULT_TARGET.find((one) => one === command.name());
-  if (name !== undefined && command.args.length === 0 && command.opts()["url"] === undefined) noticeOwnTarget(name);
+  if (name !== undefined && command.args.length === 0 && !isDirect(command.opts())) noticeOwnTarget(name);
   const { reportDir } = command.opts<{ reportDir?: string }>();
   if (reportDir !== undefined) adviseAtDeadline(() => unjudgedLines(reportDir));
 }

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run/run-target.ts";
-import type { DirectOptions } from "../api/target/direct-target.ts";
+import type { DirectOptions } from "../api/target/direct-options.ts";
 import { partsAt } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
@@ -15,6 +15,7 @@ import { upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { addSizeOptions, folderPath } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
+import { addUrlOptions } from "./options/url-options.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
 import { knownNotice } from "./output/known-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
@@ -37,7 +38,7 @@ export function runCommand(): Command {
     "[target]",
     "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
   );
-  return addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
+  addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
     .option("--route <text>", "test only this route, such as 'POST /orders/:id/ship' or /ship (repeatable)", collect)
     .option("--update-routes", "save what a repeat does on each route of the journeys; keeps comments and answers")
     .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
@@ -61,26 +62,8 @@ export function runCommand(): Command {
     .option("--json", "print report.json instead of the readable report")
     .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
     .option("--open", "open report.html in the browser when the run has ended")
-    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
-    .option(
-      "--url <url>",
-      "test a running service without a target file (repeatable, one URL for each replica)",
-      several,
-    )
-    .option("--request <line>", "with --url: method and path, such as 'POST /orders'")
-    .option("--body <text>", "with --url: the body, or @file to read it from a file")
-    .option("--header <line>", "with --url: a header that identifies the user, 'name: value' (repeatable)", collect)
-    .option("--success <status>", "with --url: statuses that acknowledge the operation (default: 200,201,202)", several)
-    .option(
-      "--outcome <pointer>",
-      "with --url: fields in which another value makes another request, such as /amount (repeatable)",
-      several,
-    )
-    .option(
-      "--contract <id>",
-      "with --url: the contract that the service must keep; neutral checks only for harm (default: strict, and the report names the best fit)",
-    )
-    .action(runAndPrint);
+    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several);
+  return addUrlOptions(command).action(runAndPrint);
 }
 
 async function runAndPrint(path: string | undefined, options: Options): Promise<void> {

@@ -4,9 +4,9 @@ import { createInterface, type Interface } from "node:readline";
 import { headerOf } from "../api/target/direct-target.ts";
 import { Failure } from "../core/fail.ts";
 import { oneLine } from "../detect/client.ts";
+import { withBody, withoutKey } from "../detect/given-request.ts";
 import type { Candidate, Written } from "../detect/sample.ts";
 import { interruption } from "../terminal/interruption.ts";
-import { withBody, withoutKey } from "./operations/given-request.ts";
 import type { KeylessOperation, ProposedOperation, ProposedTables, Question } from "./proposal/proposal.ts";
 import { questionText } from "./proposal/table-lines.ts";
 

@@ -5,6 +5,7 @@ import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
+import { givenCandidate } from "../detect/given-request.ts";
 import type { KeyPlace } from "../detect/key-place.ts";
 import type { Candidate, Written } from "../detect/sample.ts";
 import { targetSchema } from "../model/target/target.ts";
@@ -13,7 +14,6 @@ import { isDottedKey } from "../target-file/schema/dotted-keys.ts";
 import { failureOf, withLongContract } from "../target-file/target-file.ts";
 import { fileAt, textIn } from "../target-file/text/file-text.ts";
 import { YamlSource } from "../target-file/text/yaml-source.ts";
-import { givenCandidate } from "./operations/given-request.ts";
 
 export interface PartialFile {
   readonly path: string;

@@ -7,35 +7,46 @@ import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { packageRoot } from "../package.ts";
-import { type DirectOptions, directTarget } from "./direct-target.ts";
+import { type DirectOptions, isDirect, remoteOf } from "./direct-options.ts";
+import { directTarget, withoutCurl } from "./direct-target.ts";
 import { pathOfTarget } from "./named-target.ts";
 
 export async function chosenTarget(path: string | undefined, options: DirectOptions = {}): Promise<DescribedTarget> {
   checkCombination(path, options);
-  const target =
-    options.url !== undefined
-      ? await directTarget(options)
-      : await readTarget(path === undefined ? join(packageRoot, "targets", "reference") : await pathOfTarget(path));
+  const target = isDirect(options)
+    ? await directTarget(await withoutCurl(options))
+    : await readTarget(path === undefined ? join(packageRoot, "targets", "reference") : await pathOfTarget(path));
   warnAbout(target);
-  return target;
+  return withRemote(target, options);
+}
+
+export function withRemote(target: DescribedTarget, options: DirectOptions = {}): DescribedTarget {
+  if (target.file.start === undefined) return { remote: remoteOf(options), ...target };
+  if (options.rateLimit === undefined) return target;
+  throw new Failure(
+    "usage",
+    "found --rate-limit for a service that Idemproof starts, expected it only with --url or `urls`. Raise the limit in `start.env` instead",
+  );
 }
 
 export function warnAbout({ warnings = [] }: DescribedTarget): void {
   for (const warning of warnings) warn(`warning: ${withoutEnvironment(warning)}`);
 }
 
-const WITH_URL = ["request", "body", "header", "success", "outcome", "contract"] as const;
+const WITH_URL = ["request", "body", "header", "success", "outcome", "contract", "effects", "maxObjects"] as const;
 
 /** Refuses options that would have no effect. */
 function checkCombination(path: string | undefined, options: DirectOptions): void {
-  if (options.url !== undefined) {
+  if (isDirect(options)) {
     if (path === undefined) return;
     throw new Failure(
       "usage",
-      `found both the target file ${path} and --url, expected one of them. A target file names a running target with \`urls\``,
+      `found both the target file ${path} and ${options.url ? "--url" : "--curl"}, expected one of them. A target file names a running target with \`urls\``,
     );
   }
-  const given = WITH_URL.filter((name) => options[name] !== undefined).map((name) => `--${name}`);
+  const given = WITH_URL.filter((name) => options[name] !== undefined).map(
+    (name) => `--${name.replace(/[A-Z]/, "-$&").toLowerCase()}`,
+  );
   if (given.length === 0) return;
   throw new Failure(
     "usage",

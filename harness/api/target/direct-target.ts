@@ -3,18 +3,28 @@
 import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
+import { curlRequest } from "../../detect/curl/curl-request.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { foundSecret } from "../../target-file/mistake.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
+import { type DirectOptions, remoteOf } from "./direct-options.ts";
+import { directRequest } from "./direct-request.ts";
 
-export interface DirectOptions {
-  readonly url?: readonly string[];
-  readonly request?: string;
-  readonly body?: string;
-  readonly header?: readonly string[];
-  readonly success?: readonly string[];
-  readonly outcome?: readonly string[];
-  readonly contract?: string;
+/** The options with `--curl` written as the flags that it stands for. Those flags replace its parts. */
+export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<DirectOptions> {
+  if (curl === undefined) return options;
+  const text = (curl.startsWith("@") ? await fileText(curl.slice(1), "--curl: ") : curl).trim().replace(/^\$ /, "");
+  const { origin, sample } = curlRequest([/^curl(\.exe)?\s/.test(text) ? text : `curl ${text}`]);
+  const { header = [] } = options;
+  const replaced = header.map((line) => headerOf(line)[0].toLowerCase());
+  const pasted = Object.entries(sample.headers).filter(([name]) => !replaced.includes(name));
+  return {
+    url: [origin],
+    request: `${sample.method} ${sample.path}`,
+    ...(sample.body !== "" && { body: sample.body }),
+    ...options,
+    header: [...pasted.map(([name, value]) => `${name}: ${value}`), ...header],
+  };
 }
 
 export async function directTarget(options: DirectOptions): Promise<DescribedTarget> {
@@ -25,24 +35,40 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
       `--request: found ${options.request ?? "nothing"}, expected a method and a path such as 'POST /orders'`,
     );
   }
-  const body = options.body === undefined ? {} : { body: await bodyText(options.body) };
+  const sample = { method, path, headers: headersIn(options.header ?? []), body: await bodyText(options.body ?? "") };
+  const { request, headers, placement } = directRequest(sample, options);
   const input = {
     name: nameOf(options.url ?? []),
     urls: options.url,
-    callers: { caller: { headers: headersIn(options.header ?? []) } },
+    callers: { caller: { headers } },
     operations: {
       request: {
-        request: { method, path, ...body },
+        request,
         success: (options.success ?? ["200", "201", "202"]).map(Number),
-        outcome: options.outcome ?? [],
+        outcome: options.outcome?.filter((field) => field !== "none") ?? [],
       },
     },
-    contract: { extends: options.contract ?? "strict" },
+    contract: { extends: options.contract ?? "strict", ...(placement && { key: { placement } }) },
   };
-  return parseTarget(input, process.cwd(), (mistakes) => {
-    const lines = mistakes.map(({ message }) => `  ${message}`);
+  const target = parseTarget(input, process.cwd(), (mistakes) => {
+    const lines = mistakes.map(({ message }) => `  ${inFlags(message)}`);
     return new Failure("usage", `the options do not describe a target:\n${lines.join("\n")}`);
   });
+  return { ...target, remote: remoteOf(options) };
+}
+
+/** The flag for each place of a target file. */
+const FLAGS: readonly (readonly [RegExp, string])[] = [
+  [/^contract\.extends/, "--contract"],
+  [/^operations\.request\.(outcome|success)[^:]*/, "--$1"],
+  [/^operations\.request\.request\.(body|form)[^:]*|request\.body/g, "--body"],
+  [/^operations\.request\.request[^:]*/, "--request"],
+  [/^callers\.caller\.headers\.?/, "--header "],
+  [/^urls[^:]*/, "--url"],
+];
+
+function inFlags(message: string): string {
+  return FLAGS.reduce((text, [place, flag]) => text.replace(place, flag), message);
 }
 
 function nameOf([url = ""]: readonly string[]): string {

@@ -5,8 +5,9 @@ import type { Source } from "../../model/run/replay-settings.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import type { PartFolder } from "../../report/parts/whole.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { chosenTarget, warnAbout } from "./chosen-target.ts";
-import type { DirectOptions } from "./direct-target.ts";
+import { chosenTarget, warnAbout, withRemote } from "./chosen-target.ts";
+import type { DirectOptions } from "./direct-options.ts";
+import { withoutCurl } from "./direct-target.ts";
 import { pathOfTarget } from "./named-target.ts";
 import { sourceOf } from "./target-source.ts";
 
@@ -24,19 +25,22 @@ export type TargetParts = readonly [TargetPart, ...TargetPart[]];
 export async function partsAt(path: string | undefined, options: DirectOptions = {}): Promise<TargetParts> {
   const target = await chosenTarget(path, options);
   const file = path === undefined ? null : await pathOfTarget(path);
-  return [{ target, source: sourceOf(target, path, options) }, ...otherParts(target, file)];
+  return [{ target, source: sourceOf(target, path, await withoutCurl(options)) }, ...otherParts(target, file)];
 }
 
 /** Relative paths in the object start at `directory`. */
 export function partsOfObject(description: unknown, directory = process.cwd()): TargetParts {
-  const target = parseTarget(description, directory, notATarget);
+  const target = withRemote(parseTarget(description, directory, notATarget));
   warnAbout(target);
   return [{ target, source: null }, ...otherParts(target, null)];
 }
 
 function otherParts(target: DescribedTarget, file: string | null): readonly TargetPart[] {
   return laterPartsOf(target).map((part) => ({
-    target: parseTarget(target.written, target.directory, notATarget, part),
+    target: {
+      ...parseTarget(target.written, target.directory, notATarget, part),
+      ...(target.remote && { remote: { ...target.remote } }),
+    },
     source: file === null ? null : { kind: "file", path: `${file}#${part}` },
     folder: part,
   }));

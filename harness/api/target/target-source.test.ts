@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { digestOf, isDescribedAsIn, type ReplaySettings } from "../../model/run/replay-settings.ts";
-import { type DirectOptions, directTarget } from "./direct-target.ts";
+import type { DirectOptions } from "./direct-options.ts";
+import { directTarget } from "./direct-target.ts";
 import { sourceArguments, sourceOf, targetAgain } from "./target-source.ts";
 
 const PLAIN: DirectOptions = {

@@ -1,13 +1,16 @@
 /** Records the source of a run's target in its replay settings, and gets the target from that source again. */
 import { Failure } from "../../core/fail.ts";
 import type { DirectSource, Source } from "../../model/run/replay-settings.ts";
-import { redacted, secretsOf } from "../../model/target/secrets.ts";
+import { REDACTED, redacted, secretsOf, withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { chosenTarget } from "./chosen-target.ts";
-import { type DirectOptions, directTarget } from "./direct-target.ts";
+import type { DirectOptions } from "./direct-options.ts";
+import { directTarget } from "./direct-target.ts";
 
 export function sourceOf({ file }: DescribedTarget, path: string | undefined, options: DirectOptions): Source {
-  if (options.url === undefined) return { kind: "file", path: path ?? null };
+  const { rateLimit, effects, maxObjects } = options;
+  if (options.url === undefined) return { kind: "file", path: path ?? null, ...(rateLimit && { rateLimit }) };
+  const key = file.contract.key?.placement;
   const secrets = secretsOf(file);
   const isPublic = (text: string): boolean => redacted(text, secrets) === text;
   const { url, request = "", body = null, success = null, outcome = [], contract = null } = options;
@@ -16,19 +19,30 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
   return {
     kind: "direct",
     urls: keepsUrl ? [...url] : [],
-    request,
+    request: withoutQuerySecrets(request, secrets),
     body: keepsBody ? body : null,
     success: success && [...success],
     outcome: [...outcome],
     contract,
+    ...(effects && { effects: withoutQuerySecrets(effects, secrets) }),
+    ...(rateLimit && { rateLimit }),
+    ...(maxObjects && { maxObjects }),
+    ...(key && "header" in key && { keyHeader: `${key.header}: ${key.quoted ? '"${key}"' : "${key}"}` }),
     headers: Object.values(file.callers).flatMap(({ headers }) => Object.keys(headers)),
     withheld: [...(keepsUrl ? [] : (["url"] as const)), ...(keepsBody ? [] : (["body"] as const))],
   };
 }
 
+/** The value of a harmless header, such as a tenant, may be a part of the path too. */
+function withoutQuerySecrets(line: string, secrets: readonly string[]): string {
+  return withoutEnvironment(line).replace(/\?.*/s, (query) => redacted(query, secrets));
+}
+
 /** The arguments that describe the target again. `…` stands for secrets, which the user has to fill in. */
 export function sourceArguments(source: Source): readonly string[] {
-  if (source.kind === "file") return source.path === null ? [] : [source.path];
+  const flag = (name: string, value: string | number | undefined) => (value === undefined ? [] : [name, String(value)]);
+  const rate = flag("--rate-limit", source.rateLimit);
+  if (source.kind === "file") return source.path === null ? [] : [source.path, ...rate];
   const { urls, request, body, success, outcome, contract, withheld } = source;
   return [
     ...(withheld.includes("url") ? ["--url", "…"] : urls.flatMap((url) => ["--url", url])),
@@ -37,6 +51,10 @@ export function sourceArguments(source: Source): readonly string[] {
     ...(success === null ? [] : ["--success", success.join(",")]),
     ...(outcome.length === 0 ? [] : ["--outcome", outcome.join(",")]),
     ...(contract === null ? [] : ["--contract", contract]),
+    ...flag("--effects", source.effects),
+    ...rate,
+    ...flag("--max-objects", source.maxObjects),
+    ...flag("--header", source.keyHeader),
     ...headerArguments(source),
   ];
 }
@@ -53,9 +71,12 @@ export function targetAgain(source: Source, again: GivenAgain): Promise<Describe
   return source.kind === "file" ? fileAgain(source, again) : directAgain(source, again);
 }
 
-async function fileAgain({ path }: Extract<Source, { kind: "file" }>, again: GivenAgain): Promise<DescribedTarget> {
+async function fileAgain(
+  { path, rateLimit }: Extract<Source, { kind: "file" }>,
+  again: GivenAgain,
+): Promise<DescribedTarget> {
   const [given] = Object.keys(again).filter((name) => again[name as keyof GivenAgain] !== undefined);
-  if (given === undefined) return chosenTarget(path ?? undefined);
+  if (given === undefined) return chosenTarget(path ?? undefined, rateLimit ? { rateLimit } : {});
   throw new Failure("usage", `found --${given}, expected it only for a run with --url: this run read a target file`);
 }
 
@@ -71,12 +92,21 @@ async function directAgain(source: DirectSource, { url, body, header = [] }: Giv
     ];
     throw new Failure("usage", `a report contains no secrets. Give these again, as in the run: ${options.join(" ")}`);
   }
+  const { effects, rateLimit, maxObjects, keyHeader } = source;
+  if (`${source.request}${effects}`.includes(REDACTED))
+    throw new Failure(
+      "usage",
+      "--request or --effects had a secret, which a report does not contain. Repeat the run, or write the secret there as ${env:NAME}",
+    );
   const bodyAgain = body ?? source.body;
   return directTarget({
     url: url ?? source.urls,
     request: source.request,
     outcome: source.outcome,
-    header,
+    header: keyHeader ? [...header, keyHeader] : header,
+    ...(effects && { effects }),
+    ...(rateLimit && { rateLimit }),
+    ...(maxObjects && { maxObjects }),
     ...(bodyAgain !== null && { body: bodyAgain }),
     ...(source.success && { success: source.success }),
     ...(source.contract !== null && { contract: source.contract }),

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { givenCandidate } from "../../init/operations/given-request.ts";
+import { givenCandidate } from "../given-request.ts";
 import { withoutCredentials } from "./credentials.ts";
 import { curlRequest } from "./curl-request.ts";
 

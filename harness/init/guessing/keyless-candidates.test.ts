@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { givenCandidate } from "../../detect/given-request.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { chosenKeyless } from "../keyless/chosen.ts";
-import { givenCandidate } from "../operations/given-request.ts";
 import { NoKeySeen } from "../proposal/left-out.ts";
 import { withKeyless } from "./keyless-candidates.ts";
 

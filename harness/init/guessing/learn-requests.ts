@@ -5,6 +5,7 @@
 import { Failure } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
 import { Client, type Exchange } from "../../detect/client.ts";
+import { withoutKey } from "../../detect/given-request.ts";
 import {
   isCredentialHeader,
   isKeyField,
@@ -24,7 +25,6 @@ import { bodiesOf } from "../openapi/bodies.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 import { successOf, type Write, writesOf } from "../openapi/operations.ts";
 import { requestFor } from "../openapi/request.ts";
-import { withoutKey } from "../operations/given-request.ts";
 import { draftTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { corrected } from "./corrections.ts";

@@ -2,6 +2,7 @@
 import { Failure } from "../../core/fail.ts";
 import { withoutCredentials } from "../../detect/curl/credentials.ts";
 import { curlRequest, curlUrl } from "../../detect/curl/curl-request.ts";
+import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { isCredentialHeader } from "../../detect/key-place.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
 import type { Candidate, Sample, Written } from "../../detect/sample.ts";
@@ -9,7 +10,6 @@ import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "../operations/choices.ts";
-import { callerHeaders, givenCandidate } from "../operations/given-request.ts";
 import { envAssignments } from "../project/settings/env-files.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { hasMessageId, isWebhookRoute } from "../webhooks/payload.ts";

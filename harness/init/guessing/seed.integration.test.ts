@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import Database from "libsql";
 import { expect, onTestFinished, test } from "vitest";
+import { givenCandidate } from "../../detect/given-request.ts";
 import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
@@ -9,7 +10,6 @@ import { STORES } from "../../stores/list.ts";
 import { MysqlSession } from "../../stores/mysql/session.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { givenCandidate } from "../operations/given-request.ts";
 import { seedFor } from "./seed.ts";
 
 const { signal } = new AbortController();

@@ -3,11 +3,11 @@
  * name are created first.
  */
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
+import { withoutKey } from "../../detect/given-request.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
 import { type Candidate, distinct, operationName } from "../../detect/sample.ts";
 import { mapOf } from "../../environment/openapi/document.ts";
 import { ENTRY, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
-import { withoutKey } from "../operations/given-request.ts";
 import { bodiesOf, choicesOf } from "./bodies.ts";
 import { lineOf, successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";

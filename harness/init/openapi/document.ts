@@ -2,6 +2,7 @@
 
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
+import { callerHeaders, withBody, withoutKey } from "../../detect/given-request.ts";
 import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { looksScheduled } from "../../detect/route-words.ts";
 import { type Candidate, distinct, openParameter, type Sample, type Written } from "../../detect/sample.ts";
@@ -9,7 +10,6 @@ import { type ApiDocument, mapOf } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Dialog } from "../dialog.ts";
 import type { InitChoices, InitSource } from "../operations/choices.ts";
-import { callerHeaders, withBody, withoutKey } from "../operations/given-request.ts";
 import { choose, named, type Offer, offered, whyNone, withScheduled } from "../operations/offers.ts";
 import { needlessByMethod } from "../proposal/key-need.ts";
 import { isWebhookRoute } from "../webhooks/payload.ts";

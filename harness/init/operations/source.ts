@@ -5,6 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { withoutCredentials } from "../../detect/curl/credentials.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";
 import { isCurl } from "../../detect/curl/words.ts";
+import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { nameAt, type Sample } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
@@ -20,7 +21,6 @@ import { needlessByMethod } from "../proposal/key-need.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { DatabaseCheck } from "../start/database-check.ts";
 import type { InitChoices, InitSource } from "./choices.ts";
-import { callerHeaders, givenCandidate } from "./given-request.ts";
 
 const NO_REQUEST =
   "found no OpenAPI document and no POST route, expected a request to test: add --request 'POST /orders' --body '{\"amount\": 100}', or write it below `operations`";

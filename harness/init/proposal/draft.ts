@@ -1,6 +1,7 @@
 /** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
 import { asFailedTry, Failure, isUnauthorized } from "../../core/fail.ts";
 import { Client, type Exchange, refusalOf } from "../../detect/client.ts";
+import { withoutKey } from "../../detect/given-request.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn, USUAL_PLACE } from "../../detect/key-place.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
 import {
@@ -15,7 +16,6 @@ import type { Traffic } from "../../detect/traffic.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { withoutKey } from "../operations/given-request.ts";
 import { keyPlacesFor } from "./key-places.ts";
 import { movedPath } from "./moved-path.ts";
 import { callersOf, type Given } from "./proposal.ts";

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { Failure } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
+import { givenCandidate } from "../../detect/given-request.ts";
 import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import type { Sample } from "../../detect/sample.ts";
 import { trafficTo } from "../../detect/traffic.ts";
@@ -15,7 +16,6 @@ import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import { sqlText } from "../../stores/written-row.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { givenCandidate } from "../operations/given-request.ts";
 import { type Candidates, triedProposal } from "./propose.ts";
 import { targetText } from "./target-text.ts";
 

@@ -2,6 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
+import { withoutKey } from "../../detect/given-request.ts";
 import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { withEffectsSeen } from "../../detect/promises/duplicates.ts";
 import type { Observation } from "../../detect/promises/observation.ts";
@@ -11,7 +12,6 @@ import { chosenKeyless } from "../keyless/chosen.ts";
 import { linked } from "../keyless/further.ts";
 import { makersAmong } from "../keyless/makers.ts";
 import { isDeclaredKeyless, tryKeyless } from "../keyless/try-keyless.ts";
-import { withoutKey } from "../operations/given-request.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
 import { issuesKey, withIssuedKeys } from "./issued-key.ts";

@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { neutral } from "../../contracts/neutral.ts";
 import { valueAt } from "../../core/json.ts";
+import { givenCandidate } from "../../detect/given-request.ts";
 import { UNSEEN } from "../../detect/promises/observation.ts";
 import type { Written } from "../../detect/sample.ts";
 import { withLongContract } from "../../target-file/target-file.ts";
-import { givenCandidate } from "../operations/given-request.ts";
 import { untriedProposal } from "./propose.ts";
 import { draftText, isUneditedDraft, targetText } from "./target-text.ts";
 

@@ -1,5 +1,6 @@
 /** Makes a candidate of a recorded request: finds its key, and the field that must be new in each operation. */
 import { randomUUID } from "node:crypto";
+import { givenCandidate, withoutKey } from "../../detect/given-request.ts";
 import { isKeyHeader, isRequestId, type KeyPlace } from "../../detect/key-place.ts";
 import { type Candidate, leavesIn, type Sample } from "../../detect/sample.ts";
 import { AMOUNT } from "../../recordings/linking/keyed.ts";
@@ -9,7 +10,6 @@ import { slotName, withSlots } from "../../recordings/linking/slots.ts";
 import type { Step } from "../../recordings/linking/step.ts";
 import { marksOf, withTexts } from "../../recordings/linking/unique-values.ts";
 import { lineOf, nameOf } from "../../recordings/routes.ts";
-import { givenCandidate, withoutKey } from "../operations/given-request.ts";
 import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
 import { isRepeatable, type Role } from "./roles.ts";
 

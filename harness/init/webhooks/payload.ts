@@ -4,12 +4,12 @@ import { Failure } from "../../core/fail.ts";
 import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { checkDepth } from "../../detect/body-depth.ts";
+import { withBody } from "../../detect/given-request.ts";
 import { leavesIn, nameAt, operationName, type Sample, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Scheme } from "../../model/target/signature.ts";
 import { idHeaderOf, schemeIn } from "../guessing/webhook-sender.ts";
-import { withBody } from "../operations/given-request.ts";
 
 export interface Payload {
   readonly name: string;

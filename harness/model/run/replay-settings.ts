@@ -15,6 +15,7 @@ const source = z.discriminatedUnion("kind", [
     kind: z.literal("file"),
     /** As given, so relative to the folder of the run. Null: the reference service that comes with the package. */
     path: z.string().nullable(),
+    rateLimit: z.string().optional(),
   }),
   z.strictObject({
     kind: z.literal("direct"),
@@ -25,6 +26,11 @@ const source = z.discriminatedUnion("kind", [
     success: z.array(z.string()).nullable(),
     outcome: z.array(z.string()),
     contract: z.string().nullable(),
+    effects: z.string().optional(),
+    rateLimit: z.string().optional(),
+    maxObjects: z.int().optional(),
+    /** The line for `--header` that places the key, if the contract has it elsewhere. */
+    keyHeader: z.string().optional(),
     /** Names of the caller's headers. Their values are secrets. */
     headers: z.array(z.string()),
     /** Options that are left out above because their value holds a secret. */

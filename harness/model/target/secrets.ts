@@ -176,7 +176,8 @@ function partsOf(name: string, value: string): readonly string[] {
   const word = value.split(" ").at(-1) ?? "";
   const cookies = /cookie/i.test(name) ? value.split(";").map((one) => one.slice(one.indexOf("=") + 1).trim()) : [];
   const basic = /^basic /i.test(value) ? Buffer.from(word, "base64").toString("utf8") : "";
-  return [value, word, ...cookies, basic, basic.slice(basic.indexOf(":") + 1)];
+  // Without a password, the user name is the API key.
+  return [value, word, ...cookies, basic, basic.slice(basic.indexOf(":") + 1) || basic.slice(0, -1)];
 }
 
 export function isLongEnough(text: string): boolean {

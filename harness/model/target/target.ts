@@ -10,6 +10,7 @@ import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { journey } from "./journeys.ts";
 import { group } from "./related.ts";
+import type { Remote } from "./remote.ts";
 import { data, type Rows } from "./rows.ts";
 import { field, route, text } from "./schema-text.ts";
 import { SIZE_NAMES } from "./size.ts";
@@ -212,6 +213,8 @@ export interface Target {
   readonly texts?: () => readonly SourceText[];
   /** The snapshots of its journeys are written after this run. */
   readonly updatesSnapshots?: true;
+  /** Only for a service that was running already. */
+  readonly remote?: Remote;
   /** The rows of `data`. `file` has the values of the first. */
   readonly rows?: Rows;
   /** Where `effects`, `totals`, `records`, and each `rules.NAME` stand, such as `target.yaml:27`. Left out without a file. */

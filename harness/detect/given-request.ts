@@ -3,22 +3,15 @@
  * headers apart.
  */
 
-import { Failure } from "../../core/fail.ts";
-import { isMap, parseJson, valueAt } from "../../core/json.ts";
-import { withValue } from "../../core/payload-text.ts";
-import { checkDepth } from "../../detect/body-depth.ts";
-import {
-  isKeyField,
-  isKeyHeader,
-  isRequestId,
-  type KeyPlace,
-  PATH_PLACE,
-  USUAL_PLACE,
-} from "../../detect/key-place.ts";
-import { multipartFields } from "../../detect/multipart.ts";
-import { type Candidate, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
-import type { Headers } from "../../model/target/operation.ts";
-import { formJson } from "../../model/target/payload-form.ts";
+import { Failure } from "../core/fail.ts";
+import { isMap, parseJson, valueAt } from "../core/json.ts";
+import { withValue } from "../core/payload-text.ts";
+import type { Headers } from "../model/target/operation.ts";
+import { formJson } from "../model/target/payload-form.ts";
+import { checkDepth } from "./body-depth.ts";
+import { isKeyField, isKeyHeader, isRequestId, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
+import { multipartFields } from "./multipart.ts";
+import { type Candidate, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 
 const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^(webhook|svix)-id$/i;
 
@@ -52,15 +45,19 @@ export function withBody(sample: Sample, given: string): Sample {
   checkDepth(given, "the body");
   const body = /^multipart/i.test(sample.headers["content-type"] ?? "") ? given : given.trim();
   if (body === "" || parseJson(body) !== undefined || "content-type" in sample.headers) return { ...sample, body };
-  if (/^[\w%.[\]-]+=/.test(body)) return { ...sample, body: formJson(new URLSearchParams(body)), isForm: true };
+  if (isFormText(body)) return { ...sample, body: formJson(new URLSearchParams(body)), isForm: true };
   throw new Failure(
     "usage",
     "found a body that is neither valid JSON nor a form: correct it, or name its type with --header 'content-type: …'",
   );
 }
 
+export function isFormText(body: string): boolean {
+  return /^[\w%.[\]-]+=/.test(body);
+}
+
 /** `${key}` marks the place. Null: the request shows none. */
-function keyIn({ path, headers, body }: Sample): KeyPlace | null {
+export function keyIn({ path, headers, body }: Sample): KeyPlace | null {
   if (path.includes("${key}")) return PATH_PLACE;
   const header = Object.keys(headers).find((name) => isKeyHeader(name) || headers[name]?.includes("${key}"));
   if (header !== undefined) return { header, ...(headers[header]?.startsWith('"') && { quoted: true }) };

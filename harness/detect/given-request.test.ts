@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { Failure } from "../../core/fail.ts";
-import { leavesIn } from "../../detect/sample.ts";
-import { spellingsOf } from "../../model/target/payload.ts";
-import { formText, formValue } from "../../model/target/payload-form.ts";
-import { recorded } from "../../recordings/recorded.ts";
-import { parseTarget } from "../../target-file/target-file.ts";
+import { Failure } from "../core/fail.ts";
+import { spellingsOf } from "../model/target/payload.ts";
+import { formText, formValue } from "../model/target/payload-form.ts";
+import { recorded } from "../recordings/recorded.ts";
+import { parseTarget } from "../target-file/target-file.ts";
 import { withBody } from "./given-request.ts";
+import { leavesIn } from "./sample.ts";
 
 const given = (body: string) => withBody({ method: "POST", path: "/", headers: {}, body: "" }, body);
 const saved = (body: string) => recorded({ method: "POST", url: "/", headers: [], body });

@@ -1,0 +1,60 @@
+/** The flags that describe a running service, and what they say beside its request. */
+
+import { Failure } from "../../core/fail.ts";
+import type { Rate, Remote } from "../../model/target/remote.ts";
+
+export interface DirectOptions {
+  readonly url?: readonly string[];
+  readonly curl?: string;
+  readonly request?: string;
+  readonly body?: string;
+  readonly header?: readonly string[];
+  readonly success?: readonly string[];
+  readonly outcome?: readonly string[];
+  readonly contract?: string;
+  readonly effects?: string;
+  readonly rateLimit?: string;
+  readonly maxObjects?: number;
+}
+
+const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Do the flags describe the target? */
+export function isDirect({ url, curl }: DirectOptions): boolean {
+  return url !== undefined || curl !== undefined;
+}
+
+export function remoteOf(options: DirectOptions): Remote {
+  const { rateLimit, maxObjects, effects, outcome = [], url = [] } = options;
+  return {
+    ...(rateLimit !== undefined && { rate: rateOf(rateLimit) }),
+    ...(maxObjects !== undefined && { objectsMax: maxObjects }),
+    ...(isDirect(options) && { isDirect: true }),
+    ...(effects !== undefined && { list: listOf(effects, url) }),
+    ...(isDirect(options) && outcome.length === 0 && { findsOutcome: true }),
+  };
+}
+
+function rateOf(text: string): Rate {
+  const [, requests, count = "1", unit = ""] =
+    /^([1-9]\d*)\/([1-9]\d*)?(s|sec|second|m|min|minute|h|hour|d|day)$/.exec(text.trim()) ?? [];
+  const unitMs = UNIT_MS[unit.charAt(0)];
+  if (unitMs !== undefined) return { requests: Number(requests), perMs: Number(count) * unitMs };
+  throw new Failure(
+    "usage",
+    `--rate-limit: found ${text}, expected requests and a time, such as 25/s, 100/m, or 50/10s`,
+  );
+}
+
+/** The list gets the credentials, so it must be on the host of the service. */
+function listOf(line: string, [url = ""]: readonly string[]): string {
+  const address = line.trim().replace(/^GET +/i, "");
+  const base = url.replace(/\/$/, "");
+  const path = address.startsWith(`${base}/`) ? address.slice(base.length) : address;
+  if (/^\/(?!\/)[!-~]*$/.test(path)) return `GET ${path}`;
+  const shown = line.replace(/\?.*/s, "?…").replace(/\/\/.*@/s, "//");
+  throw new Failure(
+    "usage",
+    `--effects: found ${shown || "nothing"}, expected GET and a path on the host of --url, such as 'GET /orders'`,
+  );
+}

@@ -1,0 +1,50 @@
+/** Reads the request of `--url` as `init` does: a form or JSON, the place of its key, and its secrets. */
+
+import { contracts } from "../../contracts/list.ts";
+import { isPattern } from "../../core/field.ts";
+import { parseJson } from "../../core/json.ts";
+import { withoutCredentials } from "../../detect/curl/credentials.ts";
+import { isFormText, keyIn, withBody, withoutKey } from "../../detect/given-request.ts";
+import { type KeyPlace, placeInWords } from "../../detect/key-place.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { keepSecret } from "../../model/target/secrets.ts";
+import type { DirectOptions } from "./direct-options.ts";
+
+/** A shorter value, such as the password `test`, would be redacted in every text that has this word. */
+const SECRET_CHARACTERS_MIN = 8;
+
+interface DirectRequest {
+  readonly request: Written;
+  /** Those of the user, without the key. */
+  readonly headers: Headers;
+  /** Left out if the key is where the contract has it. */
+  readonly placement?: KeyPlace;
+}
+
+export function directRequest(given: Sample, options: DirectOptions): DirectRequest {
+  const { outcome = [], contract = "strict", effects = "" } = options;
+  const type = Object.entries(given.headers).find(([name]) => name.toLowerCase() === "content-type")?.[1];
+  // A pattern names a field of the text as it is.
+  const mayBeForm = (type === undefined || /x-www-form-urlencoded/i.test(type)) && !outcome.some(isPattern);
+  const read = mayBeForm && isFormText(given.body) ? withBody({ ...given, headers: {} }, given.body) : given;
+  const key = keyIn({ ...read, headers: given.headers });
+  const usual = contracts.find(({ id }) => id === contract)?.key.placement;
+  const sample = key === null ? read : withoutKey(read, key);
+  keepSecretsOf(sample);
+  keepSecretsOf({ ...sample, path: effects, body: "" });
+  const { method, path, body, isForm } = sample;
+  const keyHeader = [key, usual].map((place) => place && placeInWords(place)).find(Boolean);
+  return {
+    request: { method, path, ...(isForm ? { form: parseJson(body) } : options.body !== undefined && { body }) },
+    headers: Object.fromEntries(
+      Object.entries(given.headers).filter(([header]) => placeInWords({ header }) !== keyHeader),
+    ),
+    ...(key && usual && placeInWords(key) !== placeInWords(usual) && { placement: key }),
+  };
+}
+
+function keepSecretsOf(sample: Sample): void {
+  const { moved } = withoutCredentials({ ...sample, headers: {} }, {});
+  keepSecret(moved.map(({ value }) => value).filter(({ length }) => length >= SECRET_CHARACTERS_MIN));
+}
