@@ -17,7 +17,10 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: "Test an API",
     usage: "[options] [source...]",
     description: "find your project, watch its service, and write a target file",
-    load: async () => withVerbose((await import("../init/init.ts")).initCommand()),
+    load: async () => {
+      await skipWasmOptimiser();
+      return withVerbose((await import("./init.ts")).initCommand());
+    },
   },
   {
     name: "run",

@@ -5,7 +5,7 @@ import { Command, Option } from "commander";
 import { TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run/run-target.ts";
 import type { DirectOptions } from "../api/target/direct-options.ts";
-import { partsAt } from "../api/target/target-parts.ts";
+import { partsAt, type TargetParts } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
@@ -63,19 +63,24 @@ export function runCommand(): Command {
     .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
     .option("--open", "open report.html in the browser when the run has ended")
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several);
-  return addUrlOptions(command).action(runAndPrint);
+  return addUrlOptions(command).action(async (path: string | undefined, options: Options) =>
+    runAndPrint(await partsAt(path, options), path, options),
+  );
 }
 
-async function runAndPrint(path: string | undefined, options: Options): Promise<void> {
+export async function runAndPrint(
+  parts: TargetParts,
+  path: string | undefined,
+  options: Options,
+  progress = progressOn(process.stderr),
+): Promise<void> {
   const { json = false } = options;
-  const parts = await partsAt(path, options);
   const minimise = options.minimise && options.minimize ? undefined : false;
   const choices = { ...options, minimise, budgetMs: options.budget, timeoutMs: options.timeout };
   if (options.dryRun) {
     for (const outline of await outlinesOf(parts, choices)) process.stdout.write(outlineText(outline, json));
     return;
   }
-  const progress = progressOn(process.stderr);
   const signal = interruption();
   await runTarget(options.updateRoutes ? forUpdate(parts, choices) : parts, choices, {
     signal,

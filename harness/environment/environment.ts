@@ -275,6 +275,9 @@ async function startTarget(
     supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),
     ...(stack === null && { startCounted: () => startCounted(reaper, start, shared, servers.databases) }),
+    useReadyOf: (found) => {
+      for (const replica of replicas) replica.useReadyOf(found);
+    },
     cpuMs: () => (stack === null ? cpuMsOfGroup(replicas[0].process.pid) : null),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };

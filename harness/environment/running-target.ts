@@ -87,6 +87,8 @@ export interface RunningTarget {
   readonly sandboxNotes?: () => readonly string[];
   /** Null: Idemproof did not start the target. */
   readonly supervision: Supervision | null;
+  /** Restarts wait for the ready request of this `start`. `init` finds that request only after the first start. */
+  readonly useReadyOf?: (start: NonNullable<TargetFile["start"]>) => void;
   /** The CPU time that the first replica has used. Absent or null: it is not known. */
   readonly cpuMs?: () => number | null;
   /** Says which replica has ended, or null while all run. Always null for a target that Idemproof did not start. */

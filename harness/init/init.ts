@@ -2,7 +2,6 @@
 
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
-import { Command } from "commander";
 import { Failure } from "../core/fail.ts";
 import { oneLine } from "../detect/client.ts";
 import { looksScheduled } from "../detect/route-words.ts";
@@ -19,6 +18,7 @@ import { withKeyless } from "./guessing/keyless-candidates.ts";
 import { keyHeadersOf } from "./guessing/own-key.ts";
 import { withReadme } from "./guessing/readme.ts";
 import { withSecondSource } from "./guessing/second-source.ts";
+import type { HandOver } from "./hand-over.ts";
 import { isPlainInit, offerJourney } from "./journey-offer.ts";
 import { withJourneys } from "./journeys/journey-start.ts";
 import { wantsJourneys } from "./journeys/wanted-journeys.ts";
@@ -27,7 +27,7 @@ import { initCommands } from "./operations/commands.ts";
 import { initOperations } from "./operations/operations.ts";
 import { foundSource, initSource, webhookRoute } from "./operations/source.ts";
 import { withStart } from "./operations/trial.ts";
-import { addInitOptions, checkInitOptions, type InitOptions } from "./options.ts";
+import { checkInitOptions, type InitOptions } from "./options.ts";
 import { Output } from "./output.ts";
 import { commandNamesIn } from "./partial.ts";
 import type { Given } from "./proposal/proposal.ts";
@@ -49,34 +49,35 @@ const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin:
 const NO_PROJECT =
   "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>'";
 
-export function initCommand(): Command {
-  return addInitOptions(
-    new Command("init").argument(
-      "[source...]",
-      "default: the project in this folder. Or an OpenAPI document, a HAR file, a Postman collection with its environment, an .http file, a URL, a webhook payload, or -- and a whole curl command. A partial target file may stand before it, or alone",
-    ),
-  ).action(async (words: readonly string[], options: InitOptions) => {
-    checkInitOptions(options);
-    const finished = await finishedFileOf(words, options);
-    if (finished !== null) {
-      const summary: Summary = { ...NOTHING_SEEN, file: finished.path, notes: await addWorkflow(finished) };
-      const text = options.json ? JSON.stringify(summary, null, 2) : summary.notes.map(oneLine).join("\n");
-      return void process.stdout.write(`${text}\n`);
-    }
-    // For its trial, init sets variables to the credentials that it was given.
-    const env = { ...process.env };
-    using dialog = new Dialog(options.yes ?? false);
-    const { summary: found, output, isStarted } = await initWith(words, options, dialog);
-    const isDone = found.file !== null && (found.journeys ?? found.operations).length > 0;
-    const written = isDone ? await readFile(output.path, "utf8") : "";
-    const offers = isDone ? await repositoryNotes(output.path, written, options.ci ?? false, dialog) : [];
-    const variables = unsetVariables(written, env);
-    const summary = { ...found, notes: [...found.notes, ...offers], ...(variables.length > 0 && { variables }) };
-    const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
-    process.stdout.write(`${withoutEnvironment(text)}\n`);
-    if (found.refusal !== undefined)
-      throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${found.advice}`));
-  });
+/** Resolves to the path of the target file that it has finished and tried, or to null. */
+export async function initAndPrint(
+  words: readonly string[],
+  options: InitOptions,
+  handOver?: HandOver,
+): Promise<string | null> {
+  checkInitOptions(options);
+  const finished = await finishedFileOf(words, options);
+  if (finished !== null) {
+    const summary: Summary = { ...NOTHING_SEEN, file: finished.path, notes: await addWorkflow(finished) };
+    const text = options.json ? JSON.stringify(summary, null, 2) : summary.notes.map(oneLine).join("\n");
+    process.stdout.write(`${text}\n`);
+    return null;
+  }
+  // For its trial, init sets variables to the credentials that it was given.
+  const env = { ...process.env };
+  using dialog = new Dialog(options.yes ?? false);
+  const { summary: found, output, isStarted } = await initWith(words, options, dialog, handOver);
+  const isDone = found.file !== null && (found.journeys ?? found.operations).length > 0;
+  const written = isDone ? await readFile(output.path, "utf8") : "";
+  const offers = isDone ? await repositoryNotes(output.path, written, options.ci ?? false, dialog) : [];
+  const variables = unsetVariables(written, env);
+  const summary = { ...found, notes: [...found.notes, ...offers], ...(variables.length > 0 && { variables }) };
+  const text = options.json && !handOver ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
+  // The result of `--run` is the report.
+  (handOver ? process.stderr : process.stdout).write(`${withoutEnvironment(text)}\n`);
+  if (found.refusal !== undefined)
+    throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${found.advice}`));
+  return isDone && (isStarted || found.requests > 0) ? output.path : null;
 }
 
 interface Outcome {
@@ -85,7 +86,12 @@ interface Outcome {
   readonly isStarted: boolean;
 }
 
-async function initWith(words: readonly string[], options: InitOptions, dialog: Dialog): Promise<Outcome> {
+async function initWith(
+  words: readonly string[],
+  options: InitOptions,
+  dialog: Dialog,
+  handOver?: HandOver,
+): Promise<Outcome> {
   const given = await argumentsOf(words, options);
   const output = await Output.at(options.output, given.partial, given.traffic?.words);
   // Without a terminal and without --yes, a request alone still gives a file that was not tried.
@@ -93,8 +99,8 @@ async function initWith(words: readonly string[], options: InitOptions, dialog: 
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
   const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
   const chosen = service !== null && isPlainInit(given, options) ? await offerJourney(dialog) : null;
-  if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, dialog);
-  const invocation = { options, output, dialog };
+  if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, dialog, handOver);
+  const invocation = { options, output, dialog, handOver };
   const isWanted = service !== null && wantsJourneys(given, options);
   const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, invocation) : null;
   if (typeof journeys === "string")

@@ -31,6 +31,7 @@ export interface InitOptions {
   readonly operations?: boolean;
   readonly recordedHost?: string;
   readonly ci?: boolean;
+  readonly run?: boolean;
   readonly ready?: string;
   readonly readyTimeout?: string;
   readonly env?: readonly string[];

@@ -1,6 +1,8 @@
 /** What the steps of one `init` share. */
+
 import type { ProjectFiles } from "../detect/source/project-files.ts";
 import type { Dialog } from "./dialog.ts";
+import type { HandOver } from "./hand-over.ts";
 import type { InitOptions } from "./options.ts";
 import type { Output } from "./output.ts";
 import type { DatabaseCheck } from "./start/database-check.ts";
@@ -10,6 +12,8 @@ export interface Invocation {
   readonly options: InitOptions;
   readonly output: Output;
   readonly dialog: Dialog;
+  /** Only with `--run`. */
+  readonly handOver?: HandOver | undefined;
 }
 
 export interface Session extends Invocation {

@@ -66,7 +66,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
     ...questions.map(questionText),
     ...(questions.length === 0 ? [] : ["a run exits with 3 until the file has one line of each question"]),
     `wrote ${file} with ${journeys ? counted(journeys.length, "journey") : counted(operations.length, "operation")} after ${counted(requests, "request")}`,
-    `next: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
+    `${options.run ? "a quick run follows. To repeat it" : "next"}: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
     ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),
     ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),
   ].join("\n");

@@ -8,6 +8,7 @@ import { TrialTraces } from "../runner/trace/trial-traces.ts";
 import type { RelatedStep } from "../runner/trials/related/group-run.ts";
 import type { TrialTools } from "../runner/trials/trial.ts";
 import { RestorableTarget } from "./play/restorable-target.ts";
+import { type FirstRecording, hearIdleService } from "./record/idle-service.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
 import { playRecipe } from "./trials/chosen-trials.ts";
@@ -25,16 +26,15 @@ import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { Tiers } from "./trials/schedule/tiers.ts";
 
-export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
+export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;
   const sequence = only?.trials.find(isGenerated);
   const isQuick = step.isQuick ?? false;
   const { stage, scenario } = tools;
-  await using target = await RestorableTarget.open(stage);
+  await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
   using traces = new TrialTraces(stage, only?.trials);
-  const restless = await target.listen();
-  traces.endIdleTime();
-  const start = await target.checkpoint();
+  if (first) traces.endIdleTime(first.statements);
+  const { start, restless } = first ?? (await hearIdleService(target, traces));
   const choice = new ChosenRoutes(chosen);
   using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RouteGroup[] = [];
@@ -42,8 +42,9 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
     if (isUsed) await target.restore(start, { restarts: true });
-    isUsed = true;
     const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, chosen?.scenarios));
+    if (first && !isUsed) journey.adopt(first);
+    isUsed = true;
     for (const text of unchosenInWords(chosen?.scenarios)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)

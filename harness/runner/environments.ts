@@ -2,12 +2,14 @@
  * Starts the environments of a run side by side. The first one gets a head start, because the calibration needs only that
  * one and mostly waits. The others start their replicas in that time.
  */
+
 import { join } from "node:path";
 import type { Backends } from "../environment/backend.ts";
 import { usesGivenBroker } from "../environment/broker/rabbitmq.ts";
 import { SharedRabbitmq } from "../environment/broker/shared-rabbitmq.ts";
 import { ClusterTemplate } from "../environment/databases/cluster-template.ts";
 import { Environment } from "../environment/environment.ts";
+import type { EnvironmentOptions } from "../environment/environment-options.ts";
 import { failingTogether } from "../environment/start/failing-together.ts";
 import { Preparation } from "../environment/start/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
@@ -30,6 +32,8 @@ export interface EnvironmentsOptions {
   readonly progress: Progress;
   /** No scenario holds a statement, so the run need not learn how: that refuses statements of the target. */
   readonly isPlain?: boolean;
+  /** For `init`, which does not know yet whether the service starts rightly. */
+  readonly firstStart?: Pick<EnvironmentOptions, "takesAnyResponse" | "beforeData" | "endsAtOtherPort">;
 }
 
 type Opened = readonly [StageName, Environment];
@@ -41,7 +45,7 @@ export interface Environments extends AsyncDisposable {
   /** Aborts with the first failure of a start. */
   readonly failed: AbortSignal;
   /** Starts one more, which its caller must stop. Left out if it would share something with the first. */
-  readonly openAnother?: (signal: AbortSignal) => Promise<Opened>;
+  readonly openAnother?: (target: Target, signal: AbortSignal) => Promise<Opened>;
 }
 
 /** Resolves when the calibration can begin. */
@@ -49,7 +53,7 @@ export async function openEnvironments(
   target: Target,
   scenarios: readonly Scenario[],
   secrets: readonly string[],
-  { directory, backends, size, signal: interrupted, progress, isPlain }: EnvironmentsOptions,
+  { directory, backends, size, signal: interrupted, progress, isPlain, firstStart }: EnvironmentsOptions,
 ): Promise<Environments> {
   // Toxiproxy may still be on its way when the run is over.
   const over = new AbortController();
@@ -78,6 +82,7 @@ export async function openEnvironments(
     const environment = Environment.open(target, {
       ...shared,
       ...turn,
+      ...firstStart,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The store proxy slows the fault-free environment, so it is there only if needed.
@@ -123,12 +128,19 @@ export async function openEnvironments(
     await Promise.all(all.map((one) => one.status === "fulfilled" && one.value[1][Symbol.asyncDispose]()));
   };
   let count = names.length;
-  const openAnother = async (own: AbortSignal): Promise<Opened> => {
+  const openAnother = async (described: Target, own: AbortSignal): Promise<Opened> => {
     count += 1;
     const stage = `faulty-${count}` as const;
     return [
       stage,
-      await Environment.open(target, { ...shared, signal: own, onStep() {}, stage, usesLinks: false, usesStoreProxy }),
+      await Environment.open(described, {
+        ...shared,
+        signal: own,
+        onStep() {},
+        stage,
+        usesLinks: false,
+        usesStoreProxy,
+      }),
     ];
   };
   const further = overlaps && !usesGivenBroker(target.file) && { openAnother };

@@ -37,9 +37,15 @@ export async function saveSnapshots(
     const path = resolve(directory, snapshotNameOf(name, journey));
     const own = groups.filter(({ restored }) => restored.journey === name);
     const seen = [...grouped(own, (one) => lineOf(one, own, journey))].map(([line, ways]) => seenRouteOf(line, ways));
+    const isFirst = Object.keys(journey.saved ?? {}).length === 0;
+    // The list of logs is written only once, so it needs the clean plays of all routes.
+    if (isFirst && own.some(({ restored }) => restored.isUnfinished && !restored.repeat)) {
+      lines.push(`${shownPath(path)} was not filled, because the run ended early: run with --update-routes`);
+      continue;
+    }
     const old = snapshotTextAt(path);
     // A part of the routes would leave out some logs of a snapshot that has had notes for them.
-    const isWhole = own.length > 0 && (extent !== "some" || Object.keys(journey.saved ?? {}).length === 0);
+    const isWhole = own.length > 0 && (extent !== "some" || isFirst);
     const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
     const text = updatedSnapshot(old, seen, extent === "only" && own.length > 0, logs);
     if (text !== old) await write(path, text);

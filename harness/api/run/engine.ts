@@ -34,6 +34,7 @@ import { runFactsOf } from "../../runner/run-facts.ts";
 import { manyListeners, runAll, type Stages } from "../../runner/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
+import type { TrialTools } from "../../runner/trials/trial.ts";
 import { stoppedBesideReports, unlessOverdue } from "../../runner/wind-down.ts";
 import { comesBackInMs } from "../../runner/work/settle.ts";
 import { TooManyRows } from "../../stores/row-budget.ts";
@@ -43,6 +44,7 @@ import { type FitOptions, fitRun } from "./fit-run.ts";
 import { withoutQueries } from "./journey-queries.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
+import type { StartedService } from "./started-service.ts";
 
 export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
   readonly version: string;
@@ -50,6 +52,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly command: string;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
+  /** The run goes on with this service and its recording, if it still runs. */
+  readonly started?: StartedService | undefined;
   /** For the history and the report. */
   readonly notes?: readonly string[];
   /** Runs instead of the scenarios, which then only say what to start. */
@@ -84,14 +88,18 @@ async function runOnce(
   target: Target,
   scenarios: readonly Scenario[],
   invariants: readonly Invariant[],
-  options: RunOptions,
+  given: RunOptions,
   check: CheckUndisturbed,
 ): Promise<Judgement> {
-  const path = join(options.directory, "history.ndjson");
-  await emptyOf(options.directory, RUN_FILES);
-  await makeLogs(join(options.directory, "logs"));
+  const path = join(given.directory, "history.ndjson");
+  const taken = given.started?.takeEnvironments();
+  const options = { ...given, started: taken && given.started };
+  if (taken === undefined) {
+    await emptyOf(options.directory, RUN_FILES);
+    await makeLogs(join(options.directory, "logs"));
+  }
   const secrets = secretsOf(target.file, serversIn(options.backends ?? {}).flatMap(urlOf));
-  const environments = await openEnvironments(target, scenarios, secrets, options);
+  const environments = taken ?? (await openEnvironments(target, scenarios, secrets, options));
   const judged: Judgement[] = [];
   try {
     return await recordAndStop(path, { target, scenarios, invariants, environments, secrets, check, judged }, options);
@@ -139,16 +147,18 @@ async function record(
   const withAnother: Stage["withAnother"] =
     openAnother &&
     (async (signal, work) => {
-      const opened = await openAnother(signal);
+      const opened = await openAnother(target, signal);
       await using _ = opened[1];
       await work({ ...stageOf(opened), signal: manyListeners(signal), idPrefix: `${opened[0]}-` });
     });
   const leading = { ...stageOf(environments.first), ...(withAnother && { withAnother }) };
-  await using found = await calibrate([leading], { ...given, scenarios, later }).catch((error: unknown) => {
-    // A start that fails also aborts what the first environment waits for.
-    environments.failed.throwIfAborted();
-    throw error;
-  });
+  await using found = await calibrate([leading], { ...given, scenarios, later, upAt: given.started?.upAt }).catch(
+    (error: unknown) => {
+      // A start that fails also aborts what the first environment waits for.
+      environments.failed.throwIfAborted();
+      throw error;
+    },
+  );
   const { stages, statements, repeatsReference } = found;
   const [first] = stages;
   await check(first);
@@ -239,13 +249,18 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
 }
 
 /** The stages of a run share its id and its clock. */
-function stageMaker(target: Target, journal: Journal, secrets: readonly string[], { signal, timeoutMs }: RunOptions) {
+function stageMaker(
+  target: Target,
+  journal: Journal,
+  secrets: readonly string[],
+  { signal, timeoutMs, started }: RunOptions,
+) {
   const runId = newRunId();
   const began = performance.now();
   const now = (): number => Math.round((performance.now() - began) * 1000);
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
-    runJourneys,
+    runJourneys: (step, tools: TrialTools) => runJourneys(step, tools, started?.takeRecording()),
     routeJudge,
   });
 }

@@ -34,6 +34,7 @@ import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { withRoutesInCode } from "./routes-in-code.ts";
 import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
+import type { StartedService } from "./started-service.ts";
 import type { WholeRun } from "./whole-run.ts";
 
 const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the final check";
@@ -50,6 +51,8 @@ export interface RunChoices extends EngineChoices, ShardChoices {
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
   readonly reportDir: string;
+  /** From `init --run`. */
+  readonly started?: StartedService | undefined;
 }
 
 export interface RunObserver extends Observer {
@@ -206,6 +209,7 @@ async function runOnce(
   const judgement = await run(target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
+    started: choices.started,
     notes:
       choices.route?.length && !part.target.isRelated
         ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]

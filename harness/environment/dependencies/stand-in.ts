@@ -41,8 +41,8 @@ interface Served {
 
 export class StandIn {
   readonly name: string;
-  readonly file: DependencyFile;
-  readonly keyPlace: KeyPlace | null;
+  file: DependencyFile;
+  keyPlace: KeyPlace | null;
   readonly announced = new AnnouncedObjects();
   readonly lookups: Lookups;
   readonly #preset: Preset;
@@ -63,6 +63,13 @@ export class StandIn {
     this.lookups = new Lookups(file, this.#preset !== NO_PRESET);
     this.#log = log;
     this.#faults = faults;
+  }
+
+  /** Takes back the `key` of its file. Call it only while no call has had a key. */
+  dropKey(): void {
+    const { key: _, ...file } = this.file;
+    this.file = file;
+    this.keyPlace = this.#preset.key;
   }
 
   get facts(): DependencyFacts {

@@ -53,6 +53,8 @@ export interface Replica {
    * Resolves when the replica is ready.
    */
   restart(env?: Variables): Promise<void>;
+  /** Each later start waits for the ready request of this `start`. */
+  useReadyOf(start: ReplicaOptions["start"]): void;
   /** The time in the `Date` header of a response (RFC 9110 section 6.6.1), or null without one. */
   clock(): Promise<Date | null>;
 }
@@ -171,7 +173,7 @@ class StartedReplica implements Replica {
   isComingBack = false;
   onEnd: (() => void) | null = null;
   readonly #reaper: Reaper;
-  readonly #options: ReplicaOptions;
+  #options: ReplicaOptions;
   readonly #number: number;
   #process: KeptProcess | null = null;
   /** The variables of the last start, beside its own. */
@@ -190,6 +192,11 @@ class StartedReplica implements Replica {
   get process(): KeptProcess {
     if (this.#process === null) throw new Error(`replica ${this.#number} was never started`);
     return this.#process;
+  }
+
+  useReadyOf({ ready, readyStatus, readyMs }: ReplicaOptions["start"]): void {
+    const start = { ...this.#options.start, ready, readyStatus, readyMs };
+    this.#options = { ...this.#options, start, takesAnyResponse: false };
   }
 
   async start(env: Variables = {}): Promise<void> {

@@ -1,8 +1,10 @@
 /** Writes a target file with journeys, after each of their tests has passed once, and then their snapshots. */
 
+import { saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { Failure } from "../../core/fail.ts";
 import { readyPathsIn } from "../../detect/source/routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
@@ -20,6 +22,7 @@ import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
 import { type Proof, provedEitherWay } from "./suites.ts";
+import { type Look, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
 
 /** `untested`: recorded routes that no journey has. */
@@ -29,7 +32,7 @@ export async function initJourneys(
   session: Session,
   untested: readonly string[] = [],
 ): Promise<Summary> {
-  const { output } = session;
+  const { output, handOver } = session;
   const journeys = Object.keys(first.journeys ?? {});
   const notes = [...known];
   let proof: Proof = { given: first, requests: 0, notes: [] };
@@ -46,35 +49,56 @@ export async function initJourneys(
   const text = textOf(withSnapshotNames(proof.given));
   // The survey may be interrupted, so the file names its snapshots only when they exist.
   await output.save(textOf(proof.given));
-  notes.push(...(await initSnapshots(text, proof.given, session.options)));
+  if (handOver) {
+    await saveSnapshots(journeyTarget(proof.given), [], "some");
+    handOver.lacksSnapshots = true;
+  } else notes.push(...(await initSnapshots(text, proof.given, session.options)));
   await output.save(text);
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
 }
 
-async function proved(given: Given, name: string, session: Session): Promise<Proof> {
+function proved(given: Given, name: string, session: Session): Promise<Proof> {
+  return provedForRun(given, session, lookAt(given, session), (one) => provedAlone(one, name, session));
+}
+
+async function provedAlone(given: Given, name: string, session: Session): Promise<Proof> {
   const { files } = session;
   const { alone, environment } = singleStart(given, session);
   const target = journeyTarget(alone);
   const journey = target.file.journeys?.[name];
   if (journey === undefined) throw new Error(`there is no journey ${name}`);
 
-  const sinceMs = Date.now();
-  return firstLook(target, environment, async (running, signal, progress) => {
+  const look = lookAt(given, session);
+  return firstLook(target, environment, (running, signal, progress) => {
     progress.step(`running the journey ${name}`);
-    const found = !environment.takesAnyResponse
-      ? {}
-      : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
     const calls = running.dependencies?.log.calls ?? [];
     const tell = (count: string): void => progress.step(`running the journey ${name}: ${count}`);
-    const test = runTest(name, journey, running, signal, { tell }).catch((error: unknown) => {
-      throw withGuessedCall(error, target.file, calls, files);
-    });
-    const requests = await withAnsweredCalls(given, calls, test, () => true);
+    return look(running, signal, () =>
+      runTest(name, journey, running, signal, { tell }).catch((error: unknown) => {
+        throw withGuessedCall(error, target.file, calls, files);
+      }),
+    );
+  });
+}
+
+/** Call it before the start. The result completes `given` with what the service does during its test. */
+function lookAt(given: Given, session: Session): Look {
+  const { files } = session;
+  const sinceMs = Date.now();
+  return async (running, signal, test) => {
+    const unchecked = singleStart(given, session).environment.takesAnyResponse ? running.urls : [];
+    const [found] = await Promise.all(
+      unchecked.map((url) => readyRequest(trafficTo([url], signal), "/", readyPathsIn(files))),
+    );
+    const calls = running.dependencies?.log.calls ?? [];
+    const requests = await withAnsweredCalls(given, calls, test(), () => true);
+    const hasGuessedKey = ({ dependency, key, undeclaredKey }: SeenCall): boolean =>
+      Boolean(undeclaredKey ?? key) && valueIn(given.place, ["dependencies", dependency, "preset"]) === undefined;
     const hasWritten = (one: string): boolean =>
       calls.some(({ dependency, noun }) => dependency === one && noun !== null);
     // The call of a job may come after the end of the test.
     const hasKeys = (one: string): boolean =>
-      calls.some(({ dependency, undeclaredKey }) => dependency === one && undeclaredKey !== undefined) ||
+      calls.some((call) => call.dependency === one && hasGuessedKey(call)) ||
       (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined &&
         !hasWritten(one) &&
         sendsCallKeys(files));
@@ -84,7 +108,7 @@ async function proved(given: Given, name: string, session: Session): Promise<Pro
       requests: requests.length,
       ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)),
     };
-  });
+  };
 }
 
 /** Names the SQLite file of the service, and takes back a PostgreSQL that it did not use. */
@@ -93,7 +117,9 @@ async function withDatabase(
   started: { readonly running: RunningTarget; readonly sinceMs: number; readonly signal: AbortSignal },
   { options }: Session,
 ): Promise<Pick<Proof, "given" | "on">> {
-  const looked = await lookedDatabase(options, { given, ...started });
+  // A run may go on with this database, so the look must install no watch there.
+  const own = { ...given.own, tables: { ...mapIn(given.own, ["tables"]), watch: false } };
+  const looked = await lookedDatabase(options, { given: { ...given, own }, ...started });
   if (looked === null) return { given };
   await using _ = looked.database;
   const isFile = looked.on.startsWith("sqlite");

@@ -67,7 +67,7 @@ export class RestorableTarget implements AsyncDisposable {
   readonly rights: UserRights;
   readonly first: Checkpoint;
   readonly #deadlines: Deadlines;
-  readonly #stage: Stage;
+  #stage: Stage;
   readonly #opened: Awaited<ReturnType<typeof openStores>>;
   readonly #locks: LockWaits;
   readonly #endWatch: (() => void) | undefined;
@@ -101,6 +101,12 @@ export class RestorableTarget implements AsyncDisposable {
     this.gate = new Gate(stage.running, this.polls);
     // A race may end a process too, and its client then has no response.
     this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
+  }
+
+  /** For a run that takes over the running service. Its signal and its secrets apply from now on. */
+  movedTo(stage: Stage): this {
+    this.#stage = stage;
+    return this;
   }
 
   get varying(): Noise["varying"] {

@@ -89,6 +89,7 @@ export async function recordTest(
   name: string,
   journey: JourneyFile,
   pauses: Pauses,
+  tell = stage.trialWatch?.tell,
 ): Promise<RecordedTest> {
   const { running, signal, secrets } = stage;
   const [service] = running.urls;
@@ -114,7 +115,7 @@ export async function recordTest(
   {
     using _ = tellingCount(
       () => exchanges.length,
-      (count) => stage.trialWatch?.tell(`recording ${name}: ${count}`),
+      (count) => tell?.(`recording ${name}: ${count}`),
     );
     await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
   }

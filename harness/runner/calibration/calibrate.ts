@@ -47,7 +47,7 @@ import { webhookNotes } from "./webhook-notes.ts";
 import { learnWithoutWrites } from "./without-writes.ts";
 
 /** How long to watch for statements that the target sends on a timer. */
-const BACKGROUND_MS = 600;
+export const BACKGROUND_MS = 600;
 
 /** What a run will do after its calibration. */
 export interface PlannedRun {
@@ -57,6 +57,8 @@ export interface PlannedRun {
   readonly fitsExcept?: FixedLoad;
   /** The other environments, when they have started. */
   readonly later?: Promise<readonly Stage[]>;
+  /** When the first one was ready, by `performance.now`. Default: now. */
+  readonly upAt?: number | undefined;
   readonly backends?: Partial<Backends>;
 }
 
@@ -99,7 +101,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   }));
   // An earlier phase may fail first.
   later.catch(() => undefined);
-  await greet(given, performance.now());
+  await greet(given, (run && "upAt" in run && run.upAt) || performance.now());
   // Related messages have one environment.
   if (given.target.isRelated) return forGroups([given], run);
   const { contract, notes: ofKey } = await keyFormOf(given);

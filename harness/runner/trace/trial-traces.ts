@@ -62,12 +62,14 @@ export class TrialTraces implements Disposable {
     this.#idleNotes = this.#hasSqlite ? PlayLines.of(stage)?.during(IDLE_TIME) : undefined;
   }
 
-  /** Call it before the first request. All statements so far are polls. */
-  endIdleTime(): void {
+  /** Call it before the first request. Returns the polls: all statements so far, and the `known` ones. */
+  endIdleTime(known: readonly string[] = []): readonly string[] {
+    for (const text of known) this.#polls.add(text);
     this.#idleNotes?.[Symbol.dispose]();
     for (const heard of sqliteSteps(PlayLines.of(this.#stage)?.sentIn(IDLE_TIME) ?? [], [])) this.#add(heard);
     this.#isIdle = false;
     for (const proxy of this.#stage.running.storeProxies) proxy.stopLearning();
+    return [...this.#polls];
   }
 
   /** Gives each second play its plan and its trace. */

@@ -13,6 +13,7 @@ import { CleanPlays } from "../../play/clean-plays.ts";
 import type { RestorableTarget } from "../../play/restorable-target.ts";
 import { RouteRun } from "../../play/route-run.ts";
 import { findWriters, type Writer } from "../../record/find-writers.ts";
+import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "../../record/record-test.ts";
@@ -52,6 +53,7 @@ export class JourneyRun {
   /** From the first recording. */
   #roles: JourneyRoles | undefined;
   #pauses: Pauses = "short";
+  #adopted: RecordedTest | undefined;
 
   constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda: Agenda) {
     this.agenda = agenda;
@@ -59,6 +61,12 @@ export class JourneyRun {
     this.file = file;
     this.tools = tools;
     this.target = target;
+  }
+
+  /** This recording takes the place of the first one. */
+  adopt({ start, recorded }: FirstRecording): void {
+    this.#start = start;
+    this.#adopted = recorded;
   }
 
   /** Records the test, and makes the routes that are wanted. */
@@ -134,8 +142,9 @@ export class JourneyRun {
 
   async #recordRequests(): Promise<readonly JourneyRequest[]> {
     const { stage } = this.tools;
-    stage.trialWatch?.tell(`recording ${this.name}`);
-    const recorded = await this.#recordTest();
+    if (!this.#adopted) stage.trialWatch?.tell(`recording ${this.name}`);
+    const recorded = this.#adopted ?? (await this.#recordTest());
+    this.#adopted = undefined;
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const all = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     this.#noteGaps(recorded, all);

@@ -1,0 +1,145 @@
+/**
+ * `init --run` starts the service as a run does, and proves its test with the recorder of a run. The run then takes over
+ * the processes and the recording, if the written file still describes them. Nothing is kept beyond this process.
+ */
+
+import { join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { serversIn, urlOf } from "../../environment/backend.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import { Journal } from "../../history/journal.ts";
+import { removedAtEnd } from "../../history/removed-at-end.ts";
+import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
+import { RestorableTarget } from "../../journeys/play/restorable-target.ts";
+import { type FirstRecording, hearIdleService } from "../../journeys/record/idle-service.ts";
+import { type Exchanged, recordTest } from "../../journeys/record/record-test.ts";
+import type { JourneyFile } from "../../model/target/journeys.ts";
+import { secretsOf } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { BACKGROUND_MS } from "../../runner/calibration/calibrate.ts";
+import { type Environments, type EnvironmentsOptions, openEnvironments } from "../../runner/environments.ts";
+import { newRunId, openStage } from "../../runner/stage.ts";
+import { TrialTraces } from "../../runner/trace/trial-traces.ts";
+import { loadScenarios } from "../scenarios.ts";
+import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
+import { sizeOf } from "./run-size.ts";
+import { startsAlike } from "./starts-alike.ts";
+
+type Options = Omit<EnvironmentsOptions, "size">;
+
+export class StartedService implements AsyncDisposable {
+  readonly upAt = performance.now();
+  readonly #target: Target;
+  readonly #options: Options;
+  readonly #environments: Environments;
+  #claim: ReportDirectory | undefined;
+  #stores: RestorableTarget | undefined;
+  #recording: FirstRecording | undefined;
+  /** False: it has stopped, or a run must stop it. */
+  #isOwn = true;
+
+  /** `directory`: that of the reports, which gets the logs. */
+  static async open(target: Target, given: Options): Promise<StartedService> {
+    const options = { ...given, directory: resolve(given.directory), size: sizeOf({ quick: true }, true) };
+    const claim = await ReportDirectory.claim(options.directory);
+    try {
+      await emptyOf(options.directory, RUN_FILES);
+      await makeLogs(join(options.directory, "logs"));
+      const scenarios = await loadScenarios(["journey"]);
+      const environments = await openEnvironments(target, scenarios, secretsIn(target, options), options);
+      return new StartedService(target, options, environments, claim);
+    } catch (error) {
+      await claim[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  private constructor(target: Target, options: Options, environments: Environments, claim: ReportDirectory) {
+    this.#target = target;
+    this.#options = options;
+    this.#environments = environments;
+    this.#claim = claim;
+  }
+
+  get running(): RunningTarget {
+    return this.#environments.first[1].target;
+  }
+
+  /** Throws a `TestFailure` if the test fails. */
+  async record(name: string, journey: JourneyFile): Promise<readonly Exchanged[]> {
+    const { signal, progress, directory } = this.#options;
+    // The last statements of a start, and those of the ready requests, are no polls.
+    await sleep(BACKGROUND_MS, undefined, { signal });
+    // A stage needs a history, although a recording adds nothing to it.
+    const path = join(directory, "history.ndjson");
+    using _ = removedAtEnd(path);
+    await using journal = new Journal(path);
+    const stage = openStage({
+      name: this.#environments.first[0],
+      runId: newRunId(),
+      target: this.#target,
+      running: this.running,
+      journal,
+      secrets: secretsIn(this.#target, this.#options),
+      now: () => Math.round(performance.now() * 1000),
+      signal,
+      timeoutMs: FIRST_TIMEOUT_MS,
+    });
+    const target = await RestorableTarget.open(stage);
+    this.#stores = target;
+    using traces = new TrialTraces(stage);
+    const idle = await hearIdleService(target, traces);
+    const recorded = await recordTest(stage, target, name, journey, "short", progress.step);
+    this.#recording = { ...idle, target, recorded };
+    return recorded.exchanges;
+  }
+
+  /** Call it before the run claims its folder. The service stops if the written file would start it in another way. */
+  async prepareFor([written, ...others]: readonly Target[]): Promise<void> {
+    const { dependencies, useReadyOf } = this.running;
+    const { standIns = [], log } = dependencies ?? {};
+    for (const mock of standIns) {
+      const hasKeyedCall = log?.calls.some(({ dependency, key }) => dependency === mock.name && key !== null);
+      if (mock.file.key && !written?.file.dependencies?.[mock.name]?.key && !hasKeyedCall) mock.dropKey();
+    }
+    const started = {
+      ...this.#target.file,
+      dependencies: Object.fromEntries(standIns.map((one) => [one.name, one.file])),
+    };
+    if (written?.file.start && others.length === 0 && startsAlike(started, written.file))
+      useReadyOf?.(written.file.start);
+    else await this[Symbol.asyncDispose]();
+    await this.#release();
+  }
+
+  /** Only the first caller gets them, and must stop them. */
+  takeEnvironments(): Environments | undefined {
+    const wasOwn = this.#isOwn;
+    this.#isOwn = false;
+    return wasOwn ? this.#environments : undefined;
+  }
+
+  /** Only the first caller gets it, and must close its stores. */
+  takeRecording(): FirstRecording | undefined {
+    const recording = this.#recording;
+    this.#recording = undefined;
+    this.#stores = undefined;
+    return recording;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#stores?.[Symbol.asyncDispose]();
+    this.takeRecording();
+    await this.takeEnvironments()?.[Symbol.asyncDispose]();
+    await this.#release();
+  }
+
+  async #release(): Promise<void> {
+    await this.#claim?.[Symbol.asyncDispose]();
+    this.#claim = undefined;
+  }
+}
+
+function secretsIn({ file }: Target, { backends = {} }: Options): readonly string[] {
+  return secretsOf(file, serversIn(backends).flatMap(urlOf));
+}

@@ -1,0 +1,28 @@
+/** What `init --run` passes on to its run. */
+import type { StartedService } from "../api/run/started-service.ts";
+import { progressOn } from "../terminal/progress.ts";
+
+export class HandOver implements AsyncDisposable {
+  readonly reportDir: string;
+  /** The started service reports its restarts here, also during the run. */
+  readonly progress = progressOn(process.stderr);
+  /** Undefined: the run starts the service itself. */
+  started: StartedService | undefined;
+  /** A start or a test has failed with the parts of a run, so `init` tries its changes on plain starts. */
+  hasFailed = false;
+  /** The run has to fill the snapshots of the journeys. */
+  lacksSnapshots = false;
+
+  constructor(reportDir: string) {
+    this.reportDir = reportDir;
+  }
+
+  async stop(): Promise<void> {
+    await this.started?.[Symbol.asyncDispose]();
+    this.started = undefined;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * For `--run`: proves the test on a service that the run can take over. That service has proxies and a second replica, and
+ * its recorder pauses. So where one of these may have caused a failure, a plain start decides.
+ */
+import { backendsOf } from "../../api/run/backends.ts";
+import { StartedService } from "../../api/run/started-service.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
+import { Failure } from "../../core/fail.ts";
+import { OtherPort } from "../../environment/replicas/other-port.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { withKeysAt } from "../operations/call-keys.ts";
+import { withStart } from "../operations/trial.ts";
+import { journeyTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { causesOf } from "../recovery/lead.ts";
+import type { Session } from "../session.ts";
+import { unseenDatabaseOf } from "../start/database-check.ts";
+import { singleStart } from "../start/single-start.ts";
+import type { Proof } from "./suites.ts";
+
+/** `test` runs the test, and resolves to its requests. */
+export type Look = (
+  running: RunningTarget,
+  signal: AbortSignal,
+  test: () => Promise<readonly unknown[]>,
+) => Promise<Proof>;
+
+export async function provedForRun(
+  given: Given,
+  session: Session,
+  look: Look,
+  onPlainStart: (given: Given) => Promise<Proof>,
+): Promise<Proof> {
+  const { handOver, options } = session;
+  await handOver?.stop();
+  if (handOver === undefined || handOver.hasFailed) return onPlainStart(given);
+  const { alone, environment } = singleStart(given, session);
+  // Only the test shows which calls carry keys. Until such a call, a mock that honours keys behaves as any other.
+  const keyed = withKeysAt(given, (mock) => valueIn(given.place, ["dependencies", mock, "preset"]) === undefined).given;
+  const target = journeyTarget(withStart(keyed, { ready: valueIn(alone.place, ["start", "ready"]) }));
+  const [journey, ...others] = Object.entries(target.file.journeys ?? {});
+  if (journey === undefined || others.length > 0) return onPlainStart(given);
+  checkHosts(target.file, options.allowHost ?? []);
+  const [{ progress, reportDir: directory }, signal] = [handOver, interruption()];
+  let hasPassed = false;
+  try {
+    const backends = backendsOf({ ...environment, skipAddressCheck: true });
+    const firstStart = { ...environment, endsAtOtherPort: true };
+    const started = await StartedService.open(target, { directory, backends, firstStart, signal, progress });
+    handOver.started = started;
+    return await look(started.running, signal, async () => {
+      progress.step(`recording ${journey[0]}`);
+      const requests = await started.record(...journey);
+      hasPassed = true;
+      return requests;
+    }).finally(progress.end);
+  } catch (error) {
+    const hasStarted = handOver.started !== undefined;
+    progress.end();
+    await handOver.stop();
+    signal.throwIfAborted();
+    if (!(error instanceof Failure) || hasPassed || failsAnyStart(error)) throw error;
+    handOver.hasFailed = true;
+    return onPlainStart(hasStarted || error.service ? { ...given, isInstalled: true } : given);
+  }
+}
+
+function failsAnyStart(failure: Failure): boolean {
+  const isNeverReady = (one: Failure) => one instanceof OtherPort || (one.service?.isLate && one.service.replica === 0);
+  return failure.step !== undefined || unseenDatabaseOf(failure) !== undefined || causesOf(failure).some(isNeverReady);
+}
