@@ -78,9 +78,9 @@ class SurveyedRoute {
 
   /** The second user shows a service that takes all requests without a key for one. */
   async whyNoBaseline(): Promise<string | null> {
-    const [step, { reader, isEffect, stage }] = [this.#step, this.#ready];
+    const [step, { reader, roles, stage }] = [this.#step, this.#ready];
     if (step.keyHeaders.length === 0) return `${step.route} has no key in a header that could be left out`;
-    const effects = [...step.unit].filter(([site]) => isEffect(site));
+    const effects = [...step.unit].filter(([site]) => roles.isEffect(site));
     await this.#users.bringTo(step, exactly(2));
     for (const user of this.#taken(2)) {
       const before = await reader.read();
@@ -133,11 +133,11 @@ class SurveyedRoute {
   }
 
   readonly #roleOf: RoleOf = (table) => {
-    const { keyRecords, reader, isEffect } = this.#ready;
+    const { keyRecords, reader, roles } = this.#ready;
     const isTable = (place: string): boolean => place.toLowerCase().split(".").at(-1) === table;
     if (keyRecords.some(isTable)) return "record";
     const sites = [...reader.sites.values()];
-    return sites.some(({ kind, place, name }) => kind === "amount" && isTable(place) && isEffect(name))
+    return sites.some(({ kind, place, name }) => kind === "amount" && isTable(place) && roles.isEffect(name))
       ? "effect"
       : undefined;
   };

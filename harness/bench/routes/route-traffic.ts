@@ -57,7 +57,8 @@ export class RouteTraffic implements Subject {
     }
     const onUser = (): void => this.#options.progress.step(`preparing users for ${step.route}: ${users.countAt(step)}`);
     const hasSent = await users.bringTo(step, { least: least * length, most: most * length, withinMs }, onUser);
-    if (hasSent && ready.plays.late.size > 0) await ready.reader.settled(JOBS.quietMs, JOBS.withinMs, ready.isEffect);
+    if (hasSent && ready.plays.late.size > 0)
+      await ready.reader.settled(JOBS.quietMs, JOBS.withinMs, ready.roles.counts);
     return Math.min(most, Math.floor(users.countAt(step) / length));
   }
 

@@ -81,7 +81,7 @@ function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
   return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
 }
 
-function isPage({ request, response }: JourneyRequest): boolean {
+export function isPage({ request, response }: JourneyRequest): boolean {
   return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
 }
 

@@ -24,7 +24,7 @@ export function journeyAims(ready: ReadyJourneys): readonly Aim[] {
 }
 
 /** Each kind of write, and one commit of each step. */
-function writesOf(steps: readonly JourneyStep[], { changes, isEffect }: ReadyJourneys): readonly SampledWrite[] {
+function writesOf(steps: readonly JourneyStep[], { changes, roles }: ReadyJourneys): readonly SampledWrite[] {
   const all = changes
     .filter(
       ({ kind, place }) => kind !== "delete" && !isPattern(place) && steps.some(({ places }) => places.includes(place)),
@@ -34,7 +34,7 @@ function writesOf(steps: readonly JourneyStep[], { changes, isEffect }: ReadyJou
       return { table: place, columns, isCommit: false, count: 1, isOfJob: false };
     });
   const commits = steps
-    .flatMap(({ places }) => all.findLast(({ table }) => places.includes(table) && isEffect(table)) ?? [])
+    .flatMap(({ places }) => all.findLast(({ table }) => places.includes(table) && roles.isEffect(table)) ?? [])
     .map((one) => ({ ...one, isCommit: true }));
   return [...grouped([...all, ...commits], writeText).values()].map(([first]) => first);
 }

@@ -3,6 +3,7 @@
 import type { RouteAnswer } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { ScriptStep } from "../../recordings/users/script.ts";
+import type { StepEvidence } from "./step-evidence.ts";
 import type { Sums } from "./sums.ts";
 
 export interface JourneyStep {
@@ -25,6 +26,8 @@ export interface JourneyStep {
   readonly waitMs: number;
   /** For a read: the fields that show that a job has ended, each with its value then. */
   readonly awaited: readonly (readonly [pointer: string, value: string])[];
+  /** Left out for a read. */
+  evidence?: StepEvidence | undefined;
   /** It gets duplicates and retries. */
   isOnce: boolean;
   /** What a repeat gets in a clean play, and what it adds. */

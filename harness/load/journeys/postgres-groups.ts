@@ -1,7 +1,8 @@
 /** Lets PostgreSQL add up its tables. The rows of a long load would not fit into memory. */
-import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
+
 import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
+import type { KindOfColumn } from "./summed-columns.ts";
 import type { RowGroup } from "./sums.ts";
 
 const NUMBER = /^(smallint|integer|bigint|numeric|real|double)[^[]*$/;
@@ -11,10 +12,12 @@ type Groups = ReadonlyMap<string, readonly RowGroup[]>;
 export class PostgresGroups implements AsyncDisposable {
   readonly #url: string;
   readonly #signal: AbortSignal;
+  readonly #kindOf: KindOfColumn;
   #session: PostgresSession | undefined;
   #tables: readonly RestoredTable[] | undefined;
 
-  constructor(url: string, signal: AbortSignal) {
+  constructor(url: string, signal: AbortSignal, kindOf: KindOfColumn) {
+    this.#kindOf = kindOf;
     this.#url = url;
     this.#signal = signal;
   }
@@ -36,7 +39,7 @@ export class PostgresGroups implements AsyncDisposable {
       await this.#session.query("set jit = off; set statement_timeout = 0; set row_security = off");
     }
     this.#tables ??= (await readSchema(this.#session)).tables;
-    const queries = this.#tables.map(queryOf);
+    const queries = this.#tables.map((table) => queryOf(table, this.#kindOf));
     const text = `select to_json(array[${queries.map(({ sql }) => `(${sql})`)}]::json[]) as list`;
     const list: (string[][] | null)[] = (await this.#session.query({ name: "sums", text })).rows[0].list;
     return new Map(
@@ -51,10 +54,10 @@ export class PostgresGroups implements AsyncDisposable {
   }
 }
 
-function queryOf({ name: table, source, columns }: RestoredTable) {
-  const states = columns.filter(({ name, type }) => isState(name) && !/json|time/.test(type));
-  const amounts = columns.filter(({ name, type }) => NUMBER.test(type) && isNamedAsAmount(name));
-  const words = states.map(({ quoted }) => `case when ${quoted}::text ~* '^[a-z_ -]{1,32}$' then ${quoted}::text end`);
+function queryOf({ name: table, source, columns }: RestoredTable, kindOf: KindOfColumn) {
+  const states = columns.filter(({ name, type }) => kindOf(table, name) === "state" && !/json|time/.test(type));
+  const amounts = columns.filter(({ name, type }) => NUMBER.test(type) && kindOf(table, name) === "amount");
+  const words = states.map(({ quoted }) => `case when ${quoted}::text ~* '^[a-z_. -]{1,32}$' then ${quoted}::text end`);
   const cells = ["count(*)::text", ...words, ...amounts.map(({ quoted }) => `sum(${quoted}::numeric)::text`)];
   const sql = `select json_agg(cells) from (select array[${cells}] as cells from ${source} group by ${words.join() || "()"}) as groups`;
   return { table, names: [...states, ...amounts].map(({ name }) => name), sql };

@@ -12,15 +12,17 @@ import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { Progress } from "../../runner/progress.ts";
 import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
+import { rulesOf } from "../../runner/tables/table-rules.ts";
 import { STORES } from "../../stores/list.ts";
 import { PLAIN_TIMEOUT_MS } from "../ready-target.ts";
 import { Sender } from "../sender/sender.ts";
 import { directTransport, type Transport } from "../traffic/transport.ts";
 import { CleanPlays, type Stop } from "./clean-plays.ts";
-import { isEffect } from "./effects.ts";
 import { isRead, type Journey, lacksSecret } from "./journey.ts";
 import { type RecordedJourney, recordTwice } from "./record-twice.ts";
 import { SumReader, withoutStandIns } from "./sum-reader.ts";
+import { SumRoles } from "./sum-roles.ts";
+import { summedColumns } from "./summed-columns.ts";
 
 interface Options {
   readonly backends?: Partial<Backends>;
@@ -42,7 +44,7 @@ export interface ReadyJourneys extends AsyncDisposable {
   /** What the recordings wrote. */
   readonly changes: readonly StateChange[];
   readonly keyRecords: readonly string[];
-  readonly isEffect: (site: string) => boolean;
+  readonly roles: SumRoles;
   /** Each makes the result inconclusive. */
   readonly gaps: readonly string[];
   readonly notes: readonly string[];
@@ -81,7 +83,7 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
     });
     const { recorded, unread } = await recordAll(stage, progress);
     options.onRecorded(recorded.map(({ journey }) => journey));
-    const reader = await SumReader.open(stage);
+    const reader = await SumReader.open(stage, summedColumns(recorded.map(({ journey }) => journey)));
     opened.unshift(reader);
     const transport = directTransport(
       sender,
@@ -103,6 +105,7 @@ export function now(): number {
 
 async function recordAll(stage: Stage, progress: Progress) {
   await using target = await RestorableTarget.open(withoutStandIns(stage));
+  await target.listen();
   const recorded: RecordedJourney[] = [];
   for (const one of Object.entries(stage.target.file.journeys ?? {})) {
     progress.step(`recording ${one[0]} twice`);
@@ -120,11 +123,8 @@ async function learn(
 ) {
   const changes = recorded.flatMap((one) => one.changes);
   const journeys = recorded.map(({ journey }) => journey).filter(({ steps }) => steps.length > 0);
-  const counts = (name: string): boolean => {
-    const site = reader.sites.get(name);
-    return site !== undefined && isEffect(site, { file, changes, steps: journeys.flatMap(({ steps }) => steps) });
-  };
-  const plays = new CleanPlays(reader, transport, counts);
+  const roles = new SumRoles(journeys, reader.sites, rulesOf(file));
+  const plays = new CleanPlays(reader, transport, roles.counts);
   const [gaps, notes] = [new Set<string>(), new Set(recorded.flatMap((one) => one.notes))];
   const failure = (lines: readonly string[]) => new Failure("not-ready", redacted(lines.join("\n  "), secrets));
   for (const journey of journeys) {
@@ -138,8 +138,10 @@ async function learn(
     const stop = await plays.measure(journey);
     if (stop) throw failure([`journeys.${journey.name}: ${ranOutText(stop)}`, ...gaps]);
   }
+  // A record of keys gets its role only when the calls beside it are known.
+  for (const site of plays.uneven) if (!roles.counts(site)) plays.uneven.delete(site);
   const keyRecords = recorded.flatMap((one) => one.keyRecords);
-  return { journeys, plays, changes, keyRecords, isEffect: counts, gaps: [...gaps], notes: [...notes] };
+  return { journeys, plays, changes, keyRecords, roles, gaps: [...gaps], notes: [...notes] };
 }
 
 export function ranOutText({ step, why }: Stop): string {

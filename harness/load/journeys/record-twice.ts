@@ -10,13 +10,13 @@ import type { RestorableTarget } from "../../journeys/play/restorable-target.ts"
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
 import { unreadBodies } from "../../journeys/record/request-content.ts";
-import { storedEvidence } from "../../journeys/record/stored-evidence.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import { scriptOf } from "../../recordings/users/script-writer.ts";
 import type { Stage } from "../../runner/stage.ts";
-import type { Journey, JourneyStep } from "./journey.ts";
+import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import { evidenceOf } from "./step-evidence.ts";
 
 /** Each counter jumps by another multiple of this, so that an id shows which table it is from. */
 const SKIPPED_IDS = 1_000n;
@@ -66,9 +66,14 @@ export async function recordTwice(
     wasStored: (text: string) => holds(one.before, text),
   }));
   const script = scriptOf(pairs, requests.some(({ isSigned }) => isSigned) ? await textsOf(stage, file) : []);
-  const steps = pairs.flatMap((one, at) => (script[at] ? stepOf(one, one.other, script[at], file) : []));
+  const played = pairs.flatMap((one, at) =>
+    script[at] ? { ...one, step: stepOf(one, one.other, script[at], file) } : [],
+  );
+  const [steps, writers] = [played.map(({ step }) => step), played.filter(({ step }) => !isRead(step))];
   const changes = requests.flatMap(({ before, after }) => target.changes(before, after));
-  const { keyRecords } = storedEvidence(requests);
+  const evidence = await evidenceOf(stage, target, [name, file], { all: requests, writers });
+  for (const [at, { step }] of writers.entries()) step.evidence = evidence[at];
+  const keyRecords = evidence[0]?.facts.evidence?.keyRecords ?? [];
   return { journey: { name, steps, unit: new Map() }, changes, keyRecords, notes: [...notes] };
 }
 

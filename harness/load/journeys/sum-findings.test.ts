@@ -3,6 +3,7 @@ import { loadThresholdOf } from "../thresholds.ts";
 import { Books, type StepCounts } from "./books.ts";
 import type { JourneyStep } from "./journey.ts";
 import { type Counted, mayStillHide, sumFindings } from "./sum-findings.ts";
+import { SumRoles } from "./sum-roles.ts";
 import type { Site, Sums } from "./sums.ts";
 
 const SITES: readonly Site[] = [
@@ -19,7 +20,8 @@ function countedWith(counts: Partial<StepCounts> = {}, more: Partial<Counted> = 
   const books = new Books();
   Object.assign(books.of(step), { done: 100, repeats: 7, ...counts });
   const journeys = [{ name: "smoke", steps: [step], unit: new Map([...unit, ["mails", 1]]) }];
-  return { file: {}, journeys, books, sites: SITES, late: new Set(["mails"]), hasFaults: false, ...more };
+  const roles = new SumRoles(journeys, new Map(), { ignore: [], count: [], queried: [], records: [] });
+  return { file: {}, journeys, roles, books, sites: SITES, late: new Set(["mails"]), hasFaults: false, ...more };
 }
 
 function grown(sums: Partial<typeof RIGHT>): Sums {

@@ -2,17 +2,17 @@
 
 import { harmsOf } from "../../judge/ledger/harm.ts";
 import { routeAt } from "../../model/run/outbound.ts";
-import { isRecordTable, senseOfColumn, senseOfTable } from "../../model/run/usual-names.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { Books } from "./books.ts";
-import { isNamedIn } from "./effects.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
-import { isSame, type Site, type Sums } from "./sums.ts";
+import type { SumRoles } from "./sum-roles.ts";
+import { isNamedIn, isSame, type Site, type Sums } from "./sums.ts";
 
 export interface Counted {
   readonly file: Pick<TargetFile, "tables" | "dependencies" | "work">;
   readonly journeys: readonly Journey[];
+  readonly roles: SumRoles;
   readonly books: Books;
   /** Those that are judged. */
   readonly sites: readonly Site[];
@@ -52,9 +52,9 @@ export function mayStillHide({ site, excess }: SumFinding, { journeys, books, la
 function findingAt(site: Site, { journeys, books, late }: Counted, found: number): SumFinding | undefined {
   const { least, most } = books.dueAt(site.name, journeys, late.has(site.name));
   if (isSame(found, least) || isSame(found, most)) return undefined;
-  const steps = journeys.flatMap((one) => one.steps).filter(({ unit }) => unit.has(site.name));
+  const steps = journeys.flatMap((one) => one.steps).filter((one) => moves(one, site));
   const units = [...steps, ...(late.has(site.name) ? journeys : [])].flatMap(({ unit }) => unit.get(site.name) ?? []);
-  const falls = units.every((unit) => unit < 0);
+  const falls = units.length > 0 && units.every((unit) => unit < 0);
   const [must, may, moved] = falls ? [-most, -least, -found] : [least, most, found];
   const source = site.kind === "calls" ? "call" : "total";
   const tally = { source, site: site.name, least: moved, most: moved, isProof: true, isMain: true } as const;
@@ -62,7 +62,8 @@ function findingAt(site: Site, { journeys, books, late }: Counted, found: number
   // A request that was stopped halfway may leave any state, and its row is counted anyway.
   if (harm === undefined || (site.kind === "state" && harm === "twice")) return undefined;
   const isOneWay = falls || units.every((unit) => unit > 0);
-  const size = site.kind === "calls" && late.has(site.name) ? 1 : Math.max(...units.map(Math.abs));
+  const size =
+    units.length === 0 || (site.kind === "calls" && late.has(site.name)) ? 1 : Math.max(...units.map(Math.abs));
   return {
     site,
     harm: isOneWay ? harm : undefined,
@@ -74,6 +75,10 @@ function findingAt(site: Site, { journeys, books, late }: Counted, found: number
   };
 }
 
+function moves({ unit, isOnce, repeat }: JourneyStep, { name }: Site): boolean {
+  return unit.has(name) || (isOnce && repeat?.adds.has(name) === true);
+}
+
 function excuseOf(
   finding: SumFinding,
   all: readonly SumFinding[],
@@ -81,7 +86,7 @@ function excuseOf(
   grown: Sums,
 ): SumFinding["excuse"] {
   const { site, harm, count, steps } = finding;
-  const { file, books, journeys, sites, late } = counted;
+  const { file, books, journeys, sites, late, roles } = counted;
   const note = (text: string) => ({ level: "note", text }) as const;
   const gap = (text: string) => ({ level: "gap", text }) as const;
   const own = steps.length > 0 ? steps : undefined;
@@ -96,22 +101,25 @@ function excuseOf(
   if (harm !== "twice" && late.has(site.name) && file.work?.comesBackMs === undefined)
     return gap("A job may still do that work: say in `work.comesBackMs` how long it may take");
   if (isNamedIn(file.tables?.count, site)) return undefined;
+  if (finding.excess < 0 && roles.expires(site)) return note("Its store removes it when it expires");
+  const isSuspect = (step: JourneyStep) => counted.hasFaults || books.of(step).repeats + books.of(step).failed > 0;
+  const { level, because } = roles.weightOf(site, { isLost: harm === "lost", isDisturbed, isSuspect });
+  if (level === "note") return note(`That is no harm: ${because}`);
+  if (level === "question") {
+    const text = `That may be no harm: ${because}. ${ignore}, or else name it in \`tables.count\``;
+    return file.tables?.undecided === "warn" ? note(text) : gap(text);
+  }
   const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);
   const isUnexplained = (one: SumFinding): boolean => one.count > books.sum("repeats", own) + failed;
   const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
   if ((count > users / 2 && isUnexplained(finding)) || (isPurged && site.kind !== "calls"))
     return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
-  const isQuantity = site.kind === "amount" && senseOfColumn(site.column ?? "") === "quantity";
-  const mayBeLog = isRecordTable(site.place)
-    ? !isQuantity
-    : site.kind !== "amount" && senseOfTable(site.place) === "maybe-log";
-  if (site.kind !== "calls" && mayBeLog) return gap(`It may be a log. ${ignore}, or else name it in \`tables.count\``);
   if (harm !== "twice" && books.stopped >= count && (harm === undefined || site.kind === "state"))
     return gap("The service may have undone the work of users who stopped halfway: use a lower rate");
   if (!isDisturbed) return undefined;
   const amounts = sites.filter(({ kind, place }) => kind === "amount" && place === site.place);
   const addsUp = amounts.length > 0 && !all.some((one) => one.site.kind === "amount");
-  if (site.kind === "rows" && harm === "twice" && addsUp && count <= 2 * failed)
+  if (site.name === site.place && harm === "twice" && addsUp && count <= 2 * failed)
     return note("All amounts are right, so tries that failed were booked and reversed");
   const undoing = [...grown.keys()].find(
     (name) => routeAt(name).dependency === site.dependency && journeys.every(({ unit }) => !unit.has(name)),

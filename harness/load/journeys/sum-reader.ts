@@ -1,4 +1,5 @@
 /** Reads the sums of all stores, and counts the calls that the mocks have executed. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { RecentMap } from "../../core/recent-map.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
@@ -6,6 +7,7 @@ import { type OpenedStores, openStores } from "../../journeys/play/open-stores.t
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { PostgresGroups } from "./postgres-groups.ts";
+import type { KindOfColumn } from "./summed-columns.ts";
 import { addTable, growth, type RowGroup, type Site, type Sums } from "./sums.ts";
 
 /** The mocks keep their responses and objects for this long, so that the memory stays flat. */
@@ -33,19 +35,26 @@ export class SumReader implements AsyncDisposable {
   readonly #keys = new RecentMap<string, true>(KEYS_MAX);
   readonly #databases: readonly (readonly [string, PostgresGroups])[];
   readonly #others: OpenedStores;
+  readonly #kindOf: KindOfColumn;
   readonly #signal: AbortSignal;
   readonly #timer: NodeJS.Timeout;
 
-  static async open(stage: Stage): Promise<SumReader> {
+  static async open(stage: Stage, kindOf: KindOfColumn): Promise<SumReader> {
     const { running } = withoutStandIns(stage);
     const databases = Object.fromEntries(Object.entries(running.databases).filter((one) => !isPostgres(one)));
-    return new SumReader(stage, await openStores({ ...stage, running: { ...running, databases } }, undefined, false));
+    const others = await openStores({ ...stage, running: { ...running, databases } }, undefined, false);
+    return new SumReader(stage, others, kindOf);
   }
 
-  private constructor({ running: { databases, dependencies }, signal }: Stage, others: OpenedStores) {
+  private constructor(
+    { running: { databases, dependencies }, signal }: Stage,
+    others: OpenedStores,
+    kindOf: KindOfColumn,
+  ) {
+    this.#kindOf = kindOf;
     this.#databases = Object.entries(databases)
       .filter(isPostgres)
-      .map(([name, url]) => [name, new PostgresGroups(url, signal)]);
+      .map(([name, url]) => [name, new PostgresGroups(url, signal, kindOf)]);
     this.#others = others;
     this.#signal = signal;
     if (dependencies) dependencies.log.observer = { added() {}, refused() {}, ended: (call) => this.#count(call) };
@@ -69,7 +78,7 @@ export class SumReader implements AsyncDisposable {
     const addAll = (table: string, groups: Iterable<RowGroup>): void => {
       named.add(table);
       this.tables.add(table);
-      addTable(table, groups, add);
+      addTable(table, groups, this.#kindOf, add);
     };
     for (const [name, database] of this.#databases)
       for (const [table, groups] of await database.read())

@@ -1,9 +1,10 @@
 /** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
 
 import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
-import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
-import { isNumeric } from "../../model/run/state-changes.ts";
+import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
+import { isListed } from "../../model/run/writes.ts";
+import type { KindOfColumn } from "./summed-columns.ts";
 
 /** By the name of a site. One that is left out is 0. */
 export type Sums = ReadonlyMap<string, number>;
@@ -15,6 +16,8 @@ export interface Site {
   readonly place: string;
   readonly column?: string;
   readonly dependency?: string;
+  /** Only for rows that may record failed tries: the cells that say so. */
+  readonly states?: Row;
 }
 
 /** Rows with the same states. Each amount of `cells` is their sum. */
@@ -25,7 +28,7 @@ export interface RowGroup {
 
 /** Sums of decimals are not exact. */
 const TOLERANCE = 1e-4;
-const STATE = /^[a-z_ -]{1,32}$/i;
+const STATE = /^[a-z_. -]{1,32}$/i;
 
 export function isSame(one = 0, other = 0): boolean {
   return Math.abs(one - other) <= TOLERANCE + Math.abs(other) * 1e-10;
@@ -37,11 +40,31 @@ export function growth(from: Sums, to: Sums): Sums {
   return new Map(all.filter(([, amount]) => !isSame(amount)));
 }
 
-/** A row that says that its try has failed is left out. */
-export function addTable(place: string, groups: Iterable<RowGroup>, add: (site: Site, amount: number) => void): void {
-  const kinds = new Map<string, Site["kind"] | null>();
+/** By `table.column`: how far these changes move the sum of each number. */
+export function movedBy(changes: readonly StateChange[]): Sums {
+  const sums = new Map<string, number>();
+  for (const { place, cells, was } of changes)
+    for (const [column, value] of Object.entries(cells).filter(([, one]) => isNumeric(one))) {
+      const site = `${place}.${column}`;
+      sums.set(site, (sums.get(site) ?? 0) + Number(value) - Number(was?.[column] ?? 0));
+    }
+  return sums;
+}
+
+export function isNamedIn(names: readonly string[] | undefined, { place, column }: Site): boolean {
+  return isListed(names ?? [], { table: place, ...(column !== undefined && { column }) });
+}
+
+/** Rows with a state such as `failed` get a sum of their own. The policy weighs it, and they hide no lost row. */
+export function addTable(
+  place: string,
+  groups: Iterable<RowGroup>,
+  kindOfColumn: KindOfColumn,
+  add: (site: Site, amount: number) => void,
+): void {
+  const kinds = new Map<string, ReturnType<KindOfColumn>>();
   const kindOf = (column: string) => {
-    if (!kinds.has(column)) kinds.set(column, isState(column) ? "state" : isNamedAsAmount(column) ? "amount" : null);
+    if (!kinds.has(column)) kinds.set(column, kindOfColumn(place, column));
     return kinds.get(column);
   };
   for (const { cells, count } of groups) {
@@ -50,7 +73,12 @@ export function addTable(place: string, groups: Iterable<RowGroup>, add: (site: 
     );
     for (const [column, value] of states)
       add({ name: `${place}.${column} = ${value}`, kind: "state", place, column }, count);
-    if (saysFailed({ cells: Object.fromEntries(states) })) continue;
+    const failed = states.filter(([column, value]) => saysFailed({ cells: { [column]: value } }));
+    if (failed.length > 0) {
+      const name = `${place} with ${failed.map((cell) => cell.join(" = ")).join(" and ")}`;
+      add({ name, kind: "rows", place, states: Object.fromEntries(failed) }, count);
+      continue;
+    }
     add({ name: place, kind: "rows", place }, count);
     for (const [column, value] of Object.entries(cells))
       if (kindOf(column) === "amount" && isNumeric(value))

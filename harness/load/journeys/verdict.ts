@@ -57,7 +57,7 @@ async function settledSums(
 ) {
   const { reader, plays, journeys, stage } = ready;
   const end = await reader.settled(quietMs, withinMs, (name) => sites.some((site) => site.name === name));
-  const counted = { ...counts, file: stage.target.file, journeys, sites, late: plays.late };
+  const counted = { ...counts, file: stage.target.file, journeys, roles: ready.roles, sites, late: plays.late };
   const grown = growth(counts.before, end.sums);
   return { ...end, found: sumFindings(counted, grown), hides: (one: SumFinding) => mayStillHide(one, counted, grown) };
 }
@@ -121,22 +121,32 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
 }
 
 /** The length of a queue, or the count of a passing state, says nothing about effects. */
-function judgedSites({ reader, plays, journeys, isEffect }: ReadyJourneys): readonly Site[] {
-  return [...reader.sites.values()].filter(({ name, kind }) => {
+function judgedSites({ reader, plays, journeys, roles }: ReadyJourneys): readonly Site[] {
+  return [...reader.sites.values()].filter(({ name, kind, states }) => {
     const units = journeys.flatMap(({ steps }) => steps.flatMap(({ unit }) => unit.get(name) ?? []));
     const isLasting = journeys.some(({ unit }) => unit.has(name));
-    if (!isEffect(name) || plays.uneven.has(name)) return false;
+    if (!roles.counts(name) || plays.uneven.has(name)) return false;
     if (kind === "state") return isLasting && units.every((unit) => unit > 0);
+    if (states !== undefined || (kind === "rows" && !plays.late.has(name) && isOfRepeat(name, journeys))) return true;
     return isLasting || (units.length > 0 && (kind === "amount" || !plays.late.has(name)));
   });
 }
 
-function limitsOf({ changes, reader, plays, journeys, stage }: ReadyJourneys, sites: readonly Site[]) {
+/** Two clean repeats of a request that gets duplicates have each added a row to this table. */
+function isOfRepeat(table: string, journeys: ReadyJourneys["journeys"]): boolean {
+  return journeys
+    .flatMap(({ steps }) => steps.filter(({ isOnce }) => isOnce))
+    .some(({ repeat, evidence }) => repeat?.adds.has(table) && evidence?.ofRepeat.some(({ place }) => place === table));
+}
+
+function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourneys, sites: readonly Site[]) {
   const steps = journeys.flatMap((one) => one.steps).filter((one) => !isRead(one));
   const places = new Set(sites.map(({ place }) => place));
-  const written = journeys.flatMap(({ unit }) =>
-    [...unit.keys()].flatMap((name) => reader.sites.get(name)?.place ?? []),
-  );
+  const written = journeys.flatMap(({ unit }) => [...unit.keys()].flatMap((name) => reader.sites.get(name) ?? []));
+  const uncounted = [...grouped(written, ({ place }) => place)].flatMap(([place, own]) => {
+    const why = roles.whyNotCounted(own.find(({ kind }) => kind === "rows") ?? own[0]);
+    return places.has(place) || why === undefined ? [] : `${place} (${why})`;
+  });
   const isCounted = ({ unit }: JourneyStep): boolean => sites.some(({ name }) => unit.has(name));
   const without = (has: (step: JourneyStep) => boolean, among: readonly JourneyStep[]) =>
     routesOf(among).filter((route) => !steps.some((one) => one.route === route && has(one)));
@@ -166,10 +176,7 @@ function limitsOf({ changes, reader, plays, journeys, stage }: ReadyJourneys, si
       dependencies: [...new Set(sites.flatMap(({ dependency }) => dependency ?? []))],
       queries: [],
       omitted: [
-        ...list(
-          "not counted, because a load takes them for logs, caches, or records by their names, or they are in `tables.ignore`",
-          written.filter((one) => !places.has(one) && !plays.uneven.has(one)),
-        ),
+        ...list("not counted as effects", uncounted),
         ...list(notTwice, uneven.get(true)),
         ...list(
           "no duplicates, because a repeat may run again",

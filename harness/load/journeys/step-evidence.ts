@@ -1,0 +1,94 @@
+/** Makes the experiments of a run on a recording, so that a load gives each table the same role. */
+import { CleanPlays } from "../../journeys/play/clean-plays.ts";
+import type { RestorableTarget } from "../../journeys/play/restorable-target.ts";
+import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
+import { isPage, rolesIn } from "../../journeys/record/route-facts.ts";
+import { sequenceTrial } from "../../journeys/trials/plans/route-plans.ts";
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import type { StateChange, Varying } from "../../model/run/state-changes.ts";
+import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
+import { PlacedFaults } from "../../runner/faults/placed-faults.ts";
+import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
+import { Sender } from "../../runner/sending/sender.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { TrialTools } from "../../runner/trials/trial.ts";
+import { isSame, movedBy } from "./sums.ts";
+
+const SCENARIO = "roles";
+/** A log is often written after the response. */
+const LATE_MS = 40;
+
+export interface StepEvidence {
+  readonly facts: RouteFacts;
+  /** Of the request and its jobs, up to the next request that writes. */
+  readonly changes: readonly StateChange[];
+  readonly ofRepeat: readonly StateChange[];
+  /** The numbers of existing rows that the request itself changes in both recordings, as `table.column`. */
+  readonly moved: readonly string[];
+}
+
+/** A request that writes, and the same one in the other recording. */
+type Writer = JourneyRequest & { readonly other: JourneyRequest };
+
+/** One for each writer. Afterwards the stores are as before. */
+export async function evidenceOf(
+  stage: Stage,
+  target: RestorableTarget,
+  [journey, file]: readonly [string, JourneyFile],
+  { all, writers }: { readonly all: readonly JourneyRequest[]; readonly writers: readonly Writer[] },
+): Promise<readonly StepEvidence[]> {
+  const [tools, end] = [toolsOf(stage), await target.checkpoint()];
+  const roles = await rolesIn(tools, target, all);
+  const found: StepEvidence[] = [];
+  for (const [at, one] of writers.entries()) {
+    const until = writers[at + 1]?.before ?? end;
+    const changes = target.changes(one.before, until);
+    const facts: RouteFacts = {
+      ...roles,
+      journey,
+      route: one.route,
+      onceBy: one.onceBy ? { [one.route]: one.onceBy } : {},
+      varying: { ...unsteadyNumbers(changes, one), ...target.varying },
+      ...(file.logs && { snapshot: { name: snapshotNameOf(journey, file), logs: file.logs } }),
+      ...(one.isScheduled && { isScheduled: true }),
+      ...(isPage(one) && { isPage: true }),
+      unread: [],
+      faultMay: {},
+    };
+    const ofRepeat = one.answer === "untested" ? [] : await repeat(new CleanPlays(tools, target, one, until));
+    found.push({ facts, changes, ofRepeat, moved: movedIn(one).filter((site) => movedIn(one.other).includes(site)) });
+  }
+  await target.restore(end);
+  // The first users get the same automatic ids as these plays, and may make the keys of their calls from them.
+  stage.running.dependencies?.forgetBefore(performance.now());
+  return found;
+}
+
+async function repeat(plays: CleanPlays): Promise<readonly StateChange[]> {
+  const play = await plays.begin(sequenceTrial("clean", [plays.main.name]));
+  await play.send([plays.main.name], 0);
+  await plays.target.settle(LATE_MS);
+  return play.look();
+}
+
+/** The numbers that the request does not move equally far in both recordings, such as a duration or an id. */
+function unsteadyNumbers(changes: readonly StateChange[], one: Writer): Varying {
+  const [own, other] = [movedBy(one.changes), movedBy(one.other.changes)];
+  const sites = [...movedBy(changes).keys()].filter(
+    (site) => other.has(site) && !isSame(own.get(site), other.get(site)),
+  );
+  return Object.fromEntries(sites.map((site) => [site, "value"]));
+}
+
+function movedIn({ changes }: JourneyRequest): readonly string[] {
+  return [...movedBy(changes.filter(({ kind }) => kind === "update")).keys()];
+}
+
+function toolsOf(stage: Stage): TrialTools {
+  const builder = new AttemptBuilder(stage, SCENARIO);
+  const sender = new Sender(stage, new PlacedFaults(stage.now), () => builder.nextId());
+  const around = (): never => {
+    throw new Error("a clean play has no fault");
+  };
+  return { stage, scenario: SCENARIO, builder, sender, faults: { around } };
+}

@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import { row } from "../../dev/testing/trial-sketch.ts";
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import type { JourneyStep } from "./journey.ts";
+import { SumRoles } from "./sum-roles.ts";
+import { summedColumns } from "./summed-columns.ts";
+import { addTable, type Site } from "./sums.ts";
+
+const EVIDENCE = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
+const ORDER = row("orders", { price: "40", status: "paid", receipt: "sent" });
+
+/** What a load says about one more such row, on a keyed route that writes an order and `usual`. */
+function resultOf(usual: StateChange, more: Partial<RouteFacts> = {}, cells = {}, isDisturbed = false) {
+  const route = "POST /orders";
+  const facts = { route, onceBy: { [route]: "header" }, varying: {}, unread: [], faultMay: {}, evidence: EVIDENCE };
+  const extra = { ...usual, cells: { ...usual.cells, ...cells } };
+  const evidence = {
+    facts: { ...facts, ...more },
+    changes: [...new Set([ORDER, usual])],
+    ofRepeat: [extra],
+    moved: [],
+  };
+  const step = { route, evidence, isOnce: true, unit: new Map(), response: { status: 201 } } as unknown as JourneyStep;
+  const journeys = [{ name: "smoke", steps: [step], unit: new Map() }];
+  const sites: Site[] = [];
+  addTable(usual.place, [{ cells: extra.cells, count: 1 }], summedColumns(journeys), (site) => sites.push(site));
+  const roles = new SumRoles(journeys, new Map(), { ignore: [], count: [], queried: [], records: [] });
+  const site = sites.find(({ kind }) => kind === "rows");
+  return site && (roles.whyNotCounted(site) ?? roles.weightOf(site, { isDisturbed }).level);
+}
+
+test("the name of a table excuses no row on a route with a key", () => {
+  expect(resultOf(row("audit_log", { action: "buy" }))).toBe("question");
+  expect(resultOf(row("therapy_sessions", { amount: "40" }))).toBe("failure");
+  expect(resultOf(row("idempotency_keys", { topic: "a" }))).toBe("question");
+});
+
+test("an experiment or the snapshot gives a role under any name", () => {
+  const spur = row("spur", { topic: "a" });
+  const snapshot = { name: "smoke.routes.yaml", logs: ["spur"] };
+  expect(resultOf(spur)).toBe("failure");
+  expect(resultOf(spur, { ofEachRequest: ["spur"] })).toBe("request logs");
+  expect(resultOf(spur, { evidence: { ...EVIDENCE, keyRecords: ["spur"] } })).toBe("records of keys");
+  expect(resultOf(spur, { snapshot, onceBy: {} })).toBe("logs");
+  expect(resultOf(spur, { snapshot })).toBe("failure");
+});
+
+test("a word excuses a row with an amount only as its status after a fault", () => {
+  expect(resultOf(ORDER, {}, { receipt: "skipped" })).toBe("failure");
+  expect(resultOf(ORDER, {}, { status: "skipped" })).toBe("question");
+  expect(resultOf(ORDER, {}, { status: "failed" }, true)).toBe("note");
+  expect(resultOf(row("spur", { topic: "new" }), {}, { topic: "duplicate" })).toBe("note");
+});

@@ -1,0 +1,143 @@
+/**
+ * Which sums a load counts, and how much a wrong one matters. The roles and the policy of a run decide both: a sum stands
+ * for the recorded writes that move it.
+ */
+import type { Weight } from "../../journeys/judge/policy.ts";
+import { isNamedAsAmount, isNamedAsQuantity } from "../../journeys/judge/roles/names.ts";
+import { isKnownQuantity, isOtherNumber } from "../../journeys/judge/roles/quantities.ts";
+import { isCounted, type Role, roleOf } from "../../journeys/judge/roles/roles.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
+import type { Journey, JourneyStep } from "./journey.ts";
+import { groupOf, type WritingStep, weightOfRetry } from "./step-group.ts";
+import { isNamedIn, type Site } from "./sums.ts";
+
+const ROLE_WORDS: Readonly<Record<Role["kind"], string>> = {
+  keys: "records of keys",
+  cache: "caches",
+  "request-log": "request logs",
+  log: "logs",
+};
+const EFFECT: Weight = { level: "failure", rule: "effect" };
+
+interface Write {
+  readonly step: JourneyStep;
+  readonly group: RouteGroup;
+  readonly write: StateDifference;
+}
+
+export interface Course {
+  readonly isLost?: boolean;
+  /** A fault or an error has met a request. */
+  readonly isDisturbed?: boolean;
+  /** False: the step got no repeat and no error, so it explains no wrong sum. */
+  readonly isSuspect?: (step: JourneyStep) => boolean;
+}
+
+export class SumRoles {
+  readonly #journeys: readonly Journey[];
+  readonly #sites: ReadonlyMap<string, Site>;
+  readonly #rules: RouteGroup["rules"];
+
+  /** The clean plays go on to change the steps and to add sites. */
+  constructor(journeys: readonly Journey[], sites: ReadonlyMap<string, Site>, rules: RouteGroup["rules"]) {
+    this.#journeys = journeys;
+    this.#sites = sites;
+    this.#rules = rules;
+  }
+
+  readonly counts = (name: string): boolean => {
+    const site = this.#sites.get(name);
+    return site !== undefined && this.whyNotCounted(site) === undefined;
+  };
+
+  /** A second write there would be a failure, and no question. */
+  readonly isEffect = (name: string): boolean => {
+    const site = this.#sites.get(name);
+    return site !== undefined && this.counts(name) && this.#writesAt(site).some(failsTwice);
+  };
+
+  whyNotCounted(site: Site): string | undefined {
+    if (isNamedIn(this.#rules.ignore, site)) return "in `tables.ignore`";
+    if (site.kind === "calls" || this.#rules.count.includes(site.name)) return undefined;
+    const reasons = this.#writesAt(site).map((one) => whyNoEffect(site, one));
+    return reasons.includes(undefined) ? undefined : reasons[0];
+  }
+
+  expires(site: Site): boolean {
+    return this.#writesAt(site).some(({ write }) => write.change.expires);
+  }
+
+  /** A sum cannot tell its routes apart, so it is a question if their weights differ. */
+  weightOf(site: Site, { isLost, isDisturbed = false, isSuspect = () => true }: Course): Weight {
+    const all = site.kind === "calls" ? [] : this.#writesAt(site);
+    const suspects = all.filter(({ step }) => isSuspect(step));
+    const weights = (suspects.length > 0 ? suspects : all).map(({ step, group, write }) => {
+      const difference = isLost && write.side === "extra" ? ({ ...write, side: "missing" } as const) : write;
+      // No fault excuses what a plain repeat adds too.
+      return weightOfRetry(group, difference, isDisturbed && !(step.isOnce && step.repeat?.adds.has(site.name)));
+    });
+    const mild = weights.find(({ level }) => level !== "failure");
+    if (mild === undefined) return EFFECT;
+    return weights.every(({ level }) => level === "note") ? mild : { ...mild, level: "question" };
+  }
+
+  /** A job may write after the recording has ended. Any step may have begun that work. */
+  #writesAt(site: Site): readonly Write[] {
+    const steps = this.#journeys.flatMap(({ steps: own }) => own.filter((one): one is WritingStep => !!one.evidence));
+    const among = (changesOf: (step: WritingStep) => readonly StateChange[]) =>
+      steps.flatMap((step) =>
+        writesIn(changesOf(step), site).map((write) => ({
+          step,
+          write,
+          group: groupOf(step, this.#sites, this.#rules),
+        })),
+      );
+    const recorded = among(({ evidence: { changes, ofRepeat } }) =>
+      writesIn(changes, site).length > 0 ? changes : ofRepeat,
+    );
+    return recorded.length > 0 ? recorded : among((step) => [unrecordedChange(site, this.#journeys, step)]);
+  }
+}
+
+function whyNoEffect(site: Site, one: Write): string | undefined {
+  const { group, write } = one;
+  const { varying } = group.restored;
+  if (site.kind === "amount" && !addsUp(site, one)) return "no amounts";
+  if (isCounted(group, write)) return undefined;
+  if ([site.place, site.name].some((name) => varying[name] === "write")) return "changed without a request";
+  const role = roleOf(group, write);
+  if (role !== undefined) return ROLE_WORDS[role.kind];
+  return write.change.expires && !failsTwice(one) ? "keys that expire" : undefined;
+}
+
+function failsTwice({ group, write }: Write): boolean {
+  return weightOfRetry(group, write, false).level === "failure";
+}
+
+/** Another number of a new row may be a time or a position, and the row itself is counted. */
+function addsUp({ name, column = "" }: Site, { group, write }: Write): boolean {
+  const { varying, evidence } = group.restored;
+  if (evidence?.numbers[name]?.type === "id") return false;
+  if (isNamedAsQuantity(column) && isNamedAsAmount(column)) return true;
+  if (write.side !== "other") return !(name in varying) && isKnownQuantity(group, name);
+  return isOtherNumber(group, write) && (!(name in varying) || isNamedAsAmount(column));
+}
+
+function writesIn(changes: readonly StateChange[], { place, column, states }: Site): readonly StateDifference[] {
+  const own = changes.filter((one) => one.place === place);
+  return differencesBetween(own, [], {}).flatMap((write): StateDifference | [] => {
+    if (write.side === "other") return write.column === column ? write : [];
+    return { ...write, change: { ...write.change, cells: { ...write.change.cells, ...states } } };
+  });
+}
+
+/** A new row with what one user adds to the amounts of its table. */
+function unrecordedChange({ place }: Site, journeys: readonly Journey[], step: JourneyStep): StateChange {
+  const unit = journeys.find(({ steps }) => steps.includes(step))?.unit ?? [];
+  const cells = [...unit].flatMap(([name, amount]) => {
+    const column = name.slice(place.length + 1);
+    return name.startsWith(`${place}.`) && isNamedAsQuantity(column) ? [[column, String(amount)]] : [];
+  });
+  return { place, kind: "insert", cells: Object.fromEntries(cells) };
+}

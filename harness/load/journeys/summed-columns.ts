@@ -1,0 +1,18 @@
+/** The columns by which a load adds up a table. Their names suggest some, and the recorded writes show others. */
+import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
+import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
+import type { Journey } from "./journey.ts";
+
+export type KindOfColumn = (place: string, column: string) => "state" | "amount" | undefined;
+
+export function summedColumns(journeys: readonly Journey[]): KindOfColumn {
+  const shown = new Map<string, "state" | "amount">();
+  for (const { evidence } of journeys.flatMap(({ steps }) => steps)) {
+    for (const site of evidence?.moved ?? []) shown.set(site, "amount");
+    for (const { place, cells } of evidence?.ofRepeat ?? [])
+      for (const [column, value] of Object.entries(cells))
+        if (saysFailed({ cells: { [column]: value } })) shown.set(`${place}.${column}`, "state");
+  }
+  return (place, column) =>
+    isState(column) ? "state" : (shown.get(`${place}.${column}`) ?? (isNamedAsAmount(column) ? "amount" : undefined));
+}
