@@ -84,13 +84,13 @@ export async function bench(
   }
   options.progress.step("judging");
   const measured: MeasuredTarget[] = [];
-  for (const { operation, measurements, exactCosts, priced, storage, cleanup, history } of benches) {
+  for (const { operation, measurements, exactCosts, priced, storage, cleanup, caveats, history } of benches) {
     const shown = (doing: string) => (share: number) =>
       options.progress.computing?.(`${doing} the history of ${operation.target.file.name}`, share);
     const recorded = await readHistory(join(options.directory, history), shown("reading"));
     const judgement = judge(recorded, invariants, shown("judging"));
     const judged = { ...judgedBy(judgement, operation), history, check: options.checkCommand(history) };
-    measured.push({ operation, measurements, exactCosts, priced, storage, cleanup, judged });
+    measured.push({ operation, measurements, exactCosts, priced, storage, cleanup, caveats, judged });
   }
   const durationMs = Math.round(now() / 1000);
   return finishedReport([{ ...loaded, targets: measured }], { ...options, startedAt, durationMs });

@@ -1,8 +1,10 @@
 /** Builds the report from everything that a bench has measured and judged. */
+
 import type { Judgement } from "../judge/judge.ts";
 import { machineFacts } from "../load/machine-facts.ts";
 import type { BenchOptions } from "./bench-options.ts";
 import { benchTimelineOf } from "./bench-timeline.ts";
+import { busyCaveats } from "./caveats/busy-machine.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
@@ -24,6 +26,7 @@ export interface MeasuredTarget {
   readonly operation: MeasuredOperation;
   readonly measurements: Measurements;
   readonly exactCosts: ExactCosts;
+  readonly caveats: readonly string[];
   readonly priced: Priced;
   readonly storage: MeasuredStorage;
   /** Null without `--expired`. */
@@ -57,6 +60,7 @@ export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOp
     result,
     // A violation decides the result, but the reader must still learn that the figures are not reliable.
     reasons: [...new Set([...reasons, ...warnings])],
+    caveats: caveatsOf(loads),
     version,
     command,
     startedAt: startedAt.toISOString(),
@@ -81,6 +85,17 @@ export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOp
     targets,
     thresholds,
   };
+}
+
+/** One that holds only for some targets names them. */
+function caveatsOf(loads: readonly MeasuredLoad[]): string[] {
+  const targets = loads.flatMap((one) => one.targets);
+  const ofTargets = targets.flatMap(({ caveats, operation }) =>
+    caveats.map((text) =>
+      targets.every((one) => one.caveats.includes(text)) ? text : `${operation.target.file.name}: ${text}`,
+    ),
+  );
+  return [...new Set(ofTargets), ...busyCaveats(Math.max(...loads.map(({ otherWork }) => otherWork)))];
 }
 
 /** `isOneOfMany`: each route has a load of its own, so messages name their route. */

@@ -2,9 +2,11 @@
  * Puts subjects under load together. Without `--rate`, it measures their capacity and stays well below it. Without
  * `--duration`, it sends rounds of requests until the intervals are narrow enough, or until its time is over.
  */
+
 import type { Micros } from "../model/target/operation.ts";
 import type { BenchOptions } from "./bench-options.ts";
 import { capacityOf, type MeasuredCapacity } from "./capacity.ts";
+import { watchOtherWork } from "./caveats/busy-machine.ts";
 import type { Generated } from "./generator.ts";
 import { lackOf } from "./precision.ts";
 import { BLOCKS_MIN, blocksIn, type Load, type ScheduledRequest, scheduleOf, WARM_UP_SHARE } from "./schedule.ts";
@@ -36,6 +38,8 @@ export interface Loaded {
   readonly planned: readonly (readonly Micros[])[];
   /** Empty with `--rate`. */
   readonly capacities: readonly MeasuredCapacity[];
+  /** The share of the machine's CPU that other processes used. */
+  readonly otherWork: number;
 }
 
 export async function underLoad(subjects: readonly Subject[], send: SendRound, options: BenchOptions): Promise<Loaded> {
@@ -48,8 +52,9 @@ export async function underLoad(subjects: readonly Subject[], send: SendRound, o
   const durationMs = wanted.durationMs ?? (options.thresholds.length > 0 ? WITH_THRESHOLDS_MS : null);
   const rate = wanted.rate ?? rateFor(subjects, capacities, durationMs);
   const rounds = new Rounds(subjects, send, { ...wanted, rate });
+  const otherWork = watchOtherWork();
   const loaded = await (durationMs === null ? rounds.untilPrecise(signal) : rounds.add(durationMs));
-  return { ...loaded, capacities };
+  return { ...loaded, capacities, otherWork: otherWork() };
 }
 
 /** Subjects share the machine, so their shares of it add up. */
@@ -72,7 +77,7 @@ export function plannedTimesOf(
   return subjects.map((_, index) => measured.filter(({ target }) => target === index).map(({ at }) => began + at));
 }
 
-type Sent = Omit<Loaded, "capacities">;
+type Sent = Omit<Loaded, "capacities" | "otherWork">;
 
 class Rounds {
   readonly #subjects: readonly Subject[];

@@ -6,10 +6,10 @@ const BLOCKS = 40;
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
 /** Latencies like real ones: skewed, and every block is slower or faster for all classes alike. */
-function classesOf(seed: number, shifts: readonly number[], perBlock = 25): readonly Sample[] {
+function classesOf(seed: number, shifts: readonly number[], perBlock = 25, blocks = BLOCKS): readonly Sample[] {
   const random = randomOf(seed);
   const samples = shifts.map(() => ({ values: [] as number[], blocks: [] as number[] }));
-  for (let block = 0; block < BLOCKS; block += 1) {
+  for (let block = 0; block < blocks; block += 1) {
     const slowness = 2_000 * random.next();
     for (const [index, sample] of samples.entries()) {
       for (let count = 0; count < perBlock; count += 1) {
@@ -51,6 +51,16 @@ test.each([
 ])("a shift of 3 ms is inside the interval of the difference at %s, in at least 17 of 20 seeds", (_, index) => {
   expect(hits(3_000, 3_000, index)).toBeGreaterThanOrEqual(17);
   expect(hits(3_000, 0, index)).toBe(0);
+});
+
+test("with the fewest blocks, the interval of a difference contains the truth in 94 to 98 % of the benches", () => {
+  const inside = Array.from({ length: 1_000 }, (_, seed) => seed).filter((seed) => {
+    const [baseline = null, shifted] = classesOf(seed, [0, 1_000], 10, 10);
+    const found = shifted && compare(shifted, baseline, [0.5], { blocks: 10, random: randomOf(seed), resamples: 400 });
+    return found?.[0]?.difference && contains(found[0].difference, 1_000);
+  });
+  expect(inside.length).toBeGreaterThanOrEqual(940);
+  expect(inside.length).toBeLessThanOrEqual(980);
 });
 
 test("A/A contains zero in at least 17 of 20 seeds", () => {

@@ -33,6 +33,8 @@ export interface BootstrapOptions {
 
 const RESAMPLES = 1_000;
 const TAIL = 0.025;
+/** The quantile of the normal distribution that leaves this tail. */
+const NORMAL = 1.959964;
 
 /** The smallest value that at least this share of all values does not exceed. `sorted` must not be empty. */
 export function quantile(sorted: ArrayLike<number>, share: number): number {
@@ -65,14 +67,15 @@ export function compare(
       draw.ratio.push(value / (theirs[index] ?? Number.NaN));
     }
   }
+  const stretch = stretchFor(sample);
   return shares.map((share, index) => {
     const value = quantile(one.values, share);
     const base = other === null ? null : quantile(other.values, share);
     const draw = draws[index] ?? { absolute: [], difference: [], ratio: [] };
     return {
-      absolute: widened(estimate(value, draw.absolute), one.values, share),
-      difference: base === null ? null : estimate(value - base, draw.difference),
-      ratio: base === null ? null : estimate(value / base, draw.ratio),
+      absolute: widened(scaled(estimate(value, draw.absolute), stretch), one.values, share),
+      difference: base === null ? null : stretched(estimate(value - base, draw.difference), stretch),
+      ratio: base === null ? null : scaled(estimate(value / base, draw.ratio), stretch),
     };
   });
 }
@@ -148,4 +151,30 @@ function ranksAround(share: number, count: number): { readonly low: number; read
 function estimate(value: number, draws: number[]): Estimate {
   draws.sort((one, other) => one - other);
   return { value, low: quantile(draws, TAIL), high: quantile(draws, 1 - TAIL) };
+}
+
+/**
+ * The draws of n blocks vary too little by the factor sqrt((n - 1) / n), and their spread is itself an estimate, which calls
+ * for Student's t. An interval must be this many times as wide as the draws suggest: 1.22 for ten blocks.
+ */
+function stretchFor({ blocks }: Sample): number {
+  const sizes = new Map<number, number>();
+  for (const block of blocks) sizes.set(block, (sizes.get(block) ?? 0) + 1);
+  // Rounds have blocks of different sizes, and small blocks count for less.
+  const count = Math.max(2, blocks.length ** 2 / [...sizes.values()].reduce((sum, size) => sum + size ** 2, 0));
+  const [freedom, square] = [count - 1, NORMAL ** 2];
+  // The Cornish-Fisher series for the quantile of t, divided by that of the normal distribution.
+  const student = 1 + (square + 1) / (4 * freedom) + (5 * square ** 2 + 16 * square + 3) / (96 * freedom ** 2);
+  return student * Math.sqrt(count / freedom);
+}
+
+function stretched({ value, low, high }: Estimate, stretch: number): Estimate {
+  const margin = ((stretch - 1) * (high - low)) / 2;
+  return { value, low: low - margin, high: high + margin };
+}
+
+/** The same on a logarithmic scale, for a figure that cannot be negative. */
+function scaled({ value, low, high }: Estimate, stretch: number): Estimate {
+  const margin = low > 0 ? (high / low) ** ((stretch - 1) / 2) : 1;
+  return { value, low: low / margin, high: high * margin };
 }

@@ -22,6 +22,8 @@ import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { stoppedBesideReports } from "../runner/wind-down.ts";
 import { mainDatabases, STORES } from "../stores/list.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
+import { commitCaveats } from "./caveats/cheap-commits.ts";
+import { developmentCaveats } from "./caveats/development-server.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
 import { type ExactCosts, exactCostsOf } from "./exact-costs.ts";
 import { checkFill } from "./expired-records.ts";
@@ -71,6 +73,7 @@ export class TargetBench implements Subject, AsyncDisposable {
   storage: MeasuredStorage = { reason: "storage was not measured" };
   /** Null: not asked for. */
   cleanup: MeasuredCleanup | null = null;
+  readonly caveats: string[] = [];
   readonly #started: Started;
   #bodyBytes = 0;
   readonly #clockSetMs = watchWallClock();
@@ -142,6 +145,7 @@ export class TargetBench implements Subject, AsyncDisposable {
     stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });
     teachSetups([stage], await learnSetups(stage));
     await this.#checkRequests();
+    this.caveats.push(...(await commitCaveats(stage)));
     if (options.expired !== null) await checkFill(stage);
     this.#recordStart();
     options.progress.step(`counting what one request of ${operation.target.file.name} costs`);
@@ -223,7 +227,9 @@ export class TargetBench implements Subject, AsyncDisposable {
       ...(["first-use", "baseline"] as const).map(async (name) => {
         if (this.operation.classes.includes(name)) await traffic.prepare(name, exactly(1));
         const plan = traffic.plan(name, 0, null);
-        if (plan !== null) await checkPlainRequest(this.stage, traffic.builder, plan);
+        const outcome = plan && (await checkPlainRequest(this.stage, traffic.builder, plan)).acknowledged[0]?.outcome;
+        if (name === "first-use" && outcome?.kind === "responded")
+          this.caveats.push(...developmentCaveats(this.stage.target.file.start, outcome.headers["server"]));
       }),
       checkSlowness(this.stage, traffic.builder, this.operation.name),
     ]);

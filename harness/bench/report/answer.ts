@@ -14,7 +14,8 @@ const LOWER_BOUND = "The added time is a lower bound: it leaves out the work ins
 /** Sentences. The first one is the headline. */
 export function answerOf(report: BenchReport): readonly [string, ...string[]] {
   const trouble = troubleOf(report);
-  return trouble === null ? figuresOf(report.targets) : [`${trouble}.`];
+  const [headline, ...others] = trouble === null ? figuresOf(report.targets) : ([`${trouble}.`] as const);
+  return [headline, ...(report.result === "fail" ? [] : (report.caveats ?? [])), ...others];
 }
 
 /** Several targets or routes give ranges. */

@@ -183,6 +183,8 @@ export const benchSchema = z.strictObject({
   /** `missed`: no invariant was violated and everything was measured, but a threshold was missed. */
   result: z.enum(["pass", "fail", "inconclusive", "missed"]),
   reasons: z.array(z.string()),
+  /** Why the figures may not hold in production, in sentences. They change no result. Left out by older releases. */
+  caveats: z.array(z.string()).optional(),
   version: z.string(),
   command: z.string(),
   startedAt: z.string(),

@@ -1,4 +1,5 @@
 /** A started target with the routes that a bench measures there. The sums of a load judge all of them together. */
+
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { endedProcessOf } from "../../environment/running-target.ts";
@@ -12,6 +13,8 @@ import type { Sender } from "../../load/sender/sender.ts";
 import { directTransport } from "../../load/traffic/transport.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { BenchOptions } from "../bench-options.ts";
+import { commitCaveats } from "../caveats/cheap-commits.ts";
+import { developmentCaveats } from "../caveats/development-server.ts";
 import type { MeasuredTarget } from "../finished-report.ts";
 import { keyStorageOf } from "../price/key-storage.ts";
 import { checkDurable } from "../target-bench.ts";
@@ -29,6 +32,7 @@ export class JourneyTarget implements AsyncDisposable {
   readonly #ready: ReadyJourneys;
   readonly #books = new Books();
   readonly #users: WaitingUsers[] = [];
+  #caveats: readonly string[] = [];
   #before: Sums = new Map();
   #judged: Judged = { verdict: "inconclusive", reasons: [], violations: [], booksNote: null };
 
@@ -95,7 +99,7 @@ export class JourneyTarget implements AsyncDisposable {
         : { reason: `storage was not measured: ${this.loss}` };
     const check = this.routes.length > 1 ? "idemproof run" : `idemproof run --route ${shellWord(operation.name)}`;
     const judged = { ...this.#judged, attempts, history: "", check };
-    return { operation, measurements, exactCosts, priced, storage, cleanup: null, judged };
+    return { operation, measurements, exactCosts, priced, storage, cleanup: null, caveats: this.#caveats, judged };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -105,6 +109,11 @@ export class JourneyTarget implements AsyncDisposable {
   async #prepare(steps: readonly JourneyStep[], sender: Sender, options: BenchOptions): Promise<void> {
     const [ready, books] = [this.#ready, this.#books];
     await checkDurable(ready.stage);
+    const server = steps[0]?.response.headers["server"];
+    this.#caveats = [
+      ...developmentCaveats(ready.stage.target.file.start, server),
+      ...(await commitCaveats(ready.stage)),
+    ];
     const surveys = await surveyRoutes(ready, steps, options);
     const replicas = ready.stage.running.urls.map((url, number) => ({ number, url }));
     const transport = directTransport(sender, replicas);

@@ -6,9 +6,18 @@ const TICK_MS = 10;
 
 /** Unlike a response time, it is the same on a busy machine. Null: this system has no `/proc`. */
 export function cpuMsOfGroup(group: number): number | null {
+  return cpuMsOf(membersOf(group));
+}
+
+/** The same for a process and all below it, in any group. */
+export function cpuMsOfTree(pid: number): number | null {
+  return cpuMsOf(withDescendants([pid]).map(String));
+}
+
+function cpuMsOf(pids: readonly string[]): number | null {
   if (process.platform !== "linux") return null;
   // Its own time in user and kernel mode, and that of its children that have ended. See proc_pid_stat(5).
-  const times = membersOf(group).flatMap((pid) => statOf(pid).slice(11, 15));
+  const times = pids.flatMap((pid) => statOf(pid).slice(11, 15));
   return TICK_MS * times.reduce((sum, ticks) => sum + Number(ticks), 0);
 }
 
@@ -30,8 +39,12 @@ export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
 
 /** The members of a process group, and all below them. */
 export function treeOf(group: number): readonly number[] {
+  return withDescendants(membersOf(group).map(Number));
+}
+
+function withDescendants(pids: readonly number[]): readonly number[] {
   const children = childrenByParent();
-  const tree = new Set(membersOf(group).map(Number));
+  const tree = new Set(pids);
   for (const pid of tree) for (const child of children.get(pid) ?? []) tree.add(child);
   return [...tree];
 }

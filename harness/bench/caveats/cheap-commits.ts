@@ -1,0 +1,64 @@
+/** Finds a database whose commits wait for no disk. A key usually costs commits, so its price would be too low. */
+import { readdir, statfs } from "node:fs/promises";
+import { dirname } from "node:path";
+import { isLoopback } from "../../environment/sandbox/policy.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { sqlAt, storeAt } from "../../stores/list.ts";
+
+/** tmpfs and ramfs, as statfs(2) numbers them on Linux. */
+const MEMORY_TYPES = [0x01021994, 0x858458f6];
+const MEMORY_URL = /:memory:|\bmode=memory\b|\bjdbc:\w+:mem(ory)?:/;
+const SQLITE_FILE = /\.(db|sqlite3?)$/;
+const QUERY_MS = 5_000;
+const TOO_CHEAP = "so commits cost less than on a disk";
+const OTHER_FOLDER = "set TMPDIR to a folder on a disk, such as /var/tmp";
+
+/** By scheme. `folder`: where the data is. `lazy`: a setting with which a commit returns before the disk has it. */
+const QUERIES: Readonly<Record<string, string>> = {
+  postgres: `select (select setting from pg_settings where name = 'data_directory') as folder,
+    case when current_setting('synchronous_commit') = 'off' then 'synchronous_commit = off'
+      when version() like '%darwin%' and current_setting('wal_sync_method') <> 'fsync_writethrough'
+      then 'wal_sync_method = ' || current_setting('wal_sync_method') || ' on macOS' end as lazy`,
+  mysql: `select @@datadir as folder,
+    concat('innodb_flush_log_at_trx_commit = ', nullif(@@innodb_flush_log_at_trx_commit, 1)) as lazy`,
+};
+
+export async function commitCaveats({ running, target, signal }: Stage): Promise<readonly string[]> {
+  const found = new Set<string>();
+  for (const [name, url] of Object.entries(running.databases)) {
+    const { folder, lazy } = await settingsAt(url, signal);
+    const fix = running.ownServers?.includes(name) ? OTHER_FOLDER : "use a server with its data on a disk";
+    // The folder of the data may be closed to this user.
+    if (typeof folder === "string" && isLoopback(new URL(url).hostname) && (await isInMemory(folder, dirname(folder))))
+      found.add(inMemory("tmpfs", fix));
+    else if (lazy)
+      found.add(`The database does not wait for its disk (${lazy}), so commits cost less than durable ones.`);
+  }
+  const { scratch } = running.names;
+  if (scratch && (await isInMemory(scratch)) && (await readdir(scratch)).some((name) => SQLITE_FILE.test(name)))
+    found.add(inMemory("tmpfs", OTHER_FOLDER));
+  const { command, env } = target.file.start ?? {};
+  const [sign] = MEMORY_URL.exec(JSON.stringify([command, env])) ?? [];
+  if (sign !== undefined) found.add(inMemory(sign, "use the kind of database that you have in production"));
+  return [...found];
+}
+
+function inMemory(sign: string, fix: string): string {
+  return `The database is in memory (${sign}), ${TOO_CHEAP}: ${fix}.`;
+}
+
+async function settingsAt(url: string, signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
+  const query = QUERIES[storeAt(url)?.schemes[0] ?? ""];
+  if (query === undefined) return {};
+  // A server that only speaks the same protocol may lack these settings.
+  const [reading] = await sqlAt(url)
+    .query(url, [query], signal, QUERY_MS)
+    .catch(() => []);
+  return reading?.rows[0] ?? {};
+}
+
+/** The first path that can be read decides. The folder of a server in a container is not on this machine. */
+async function isInMemory(...paths: readonly string[]): Promise<boolean> {
+  const found = await Promise.all(paths.map((path) => statfs(path).catch(() => undefined)));
+  return process.platform === "linux" && MEMORY_TYPES.includes(found.find(Boolean)?.type ?? 0);
+}
