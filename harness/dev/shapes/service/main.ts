@@ -21,7 +21,7 @@ const axes = parseAxes(AXES) as Axes;
 const tallyFile = join(TALLY, `${hashOf(ENVIRONMENT)}.ndjson`);
 const driver = (await DRIVERS[axes.STORE]()).open(DATABASE);
 const outside = ["migrate", "serve"].includes(process.argv[2] ?? "") ? await openOutside(process.env) : {};
-const service = serviceOf(axes, driver, (note) => addNote(tallyFile, note), outside);
+const service = serviceOf(axes, driver, (note) => TALLY && addNote(tallyFile, note), outside);
 
 if (process.argv[2] === "migrate") {
   await service.migrate();

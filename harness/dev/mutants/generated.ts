@@ -1,0 +1,47 @@
+/** The services of the generator in `../shapes/`, as cases with a smoke test. Their axis DEFECT is their mutation. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { axesInWords } from "../shapes/axes.ts";
+import { draw } from "../shapes/draw.ts";
+import { blueprintOf } from "../shapes/service/blueprint.ts";
+import type { Mutant } from "./mutant.ts";
+import { CLIENT } from "./service.ts";
+
+export const GENERATED = "generated";
+
+/** About as many as one written service has mutations. */
+const COUNT = 24;
+const MAIN = pathToFileURL(join(import.meta.dirname, "..", "shapes", "service", "main.js"));
+const DATABASES = { postgres: "${postgres}", mysql: "${mysql}", sqlite: "${scratch}/app.db" };
+
+export function generatedNames(seed: number): readonly string[] {
+  return Array.from({ length: COUNT }, (_, index) => `${GENERATED}/${seed}-${index + 1}`);
+}
+
+/** `choice`: a seed and a number, such as `7-3`. */
+export function generatedMutant(choice: string): Mutant {
+  const [, seed, number = 0] = /^(\d+)-(\d{1,3})$/.exec(choice) ?? [];
+  const axes = draw(Number(seed), Number(number), { SECOND: "none" }).at(-1);
+  if (axes === undefined) throw new Error(`found ${choice}, expected a seed and a number, such as 7-3`);
+  const { resource } = blueprintOf(axes).shape;
+  const path = resource
+    ? `\`${resource.path}/\${(await send("${resource.path}", { reference: user }, { user })).id}/${resource.action}\``
+    : '"/orders"';
+  const smoke = `import { send } from "./client.mjs";
+for (const [user, amount] of [["alice", 1999], ["bob", 450]])
+  await send(${path}, { amount, currency: "usd", reference: user }, { user, hasKey: true });
+`;
+  const env = {
+    AXES: axesInWords({ ...axes, WORKER: axes.WORKER === "none" ? "none" : "replicas" }),
+    DATABASE: DATABASES[axes.STORE],
+    ENVIRONMENT: "${scratch}",
+    ...(["cache", "rate-limit", "lock"].includes(axes.CLUTTER) && { REDIS: "${redis}" }),
+  };
+  return {
+    name: `${GENERATED}/${choice}`,
+    does: env.AXES.replaceAll(/,(?!DEFECT)\w+=none/g, ""),
+    service: { migrate: "node server.mjs migrate", start: "exec node server.mjs serve", env, answers: {}, effects: [] },
+    files: { ...CLIENT, "smoke.mjs": smoke, "server.mjs": `import ${JSON.stringify(MAIN)};\n` },
+    harmless: axes.DEFECT === "none" ? "The service is correct." : undefined,
+  };
+}

@@ -1,0 +1,121 @@
+/** `npm run test:mutants`: mutates correct services, runs each as a user would, and scores the verdicts. See README.md. */
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { Command, InvalidArgumentError } from "commander";
+import { randomOf } from "../../core/random.ts";
+import { recordResult } from "../ci/results.ts";
+import { MAIN } from "../testing/command.ts";
+import { GENERATED, generatedMutant, generatedNames } from "./generated.ts";
+import { type Mutant, mutantOf, namesOf, shuffled } from "./mutant.ts";
+import { folderOf } from "./project-folder.ts";
+import { isNewMistake, type Result, resultOf, totalsOf } from "./score.ts";
+import { readService, SERVICE_NAMES } from "./service.ts";
+import { runAsUser } from "./user-run.ts";
+
+interface Options {
+  readonly seed: number;
+  readonly count: number;
+  readonly skip: number;
+  readonly services: string;
+  readonly jobs: number;
+  readonly main: string;
+  readonly folder?: string;
+  readonly list?: true;
+}
+
+const program: Command = new Command("npm run test:mutants --")
+  .argument("[names...]", "run these mutants, such as lease/none+audit (default: those that the seed draws)")
+  .option(
+    "--seed <number>",
+    "orders the mutants, chooses their harmless changes, and is the seed of each run",
+    wholeNumber,
+    1,
+  )
+  .option("--count <number>", "how many mutants to draw", wholeNumber, 60)
+  .option(
+    "--skip <number>",
+    "leave out the first mutants of the seed, such as those of an earlier round",
+    wholeNumber,
+    0,
+  )
+  .option(
+    "--services <names>",
+    "names or folders of services, separated by commas",
+    [...SERVICE_NAMES, GENERATED].join(),
+  )
+  .option("--jobs <number>", "how many mutants run at once", wholeNumber, 3)
+  .option("--main <file>", "the main.js of another build", MAIN)
+  .option("--folder <path>", "where to keep the projects and their output (default: a new temporary folder)")
+  .option("--list", "print the mutants with their labels, and run none")
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
+const options = program.parse().opts<Options>();
+
+try {
+  const mutants = chosenMutants();
+  if (mutants.length === 0) throw new Error("found no mutant, expected a larger --count or a smaller --skip");
+  if (options.list) for (const mutant of mutants) print(mutant.name, mutant.does, ...labelsOf(mutant));
+  else await scoreAll(mutants, resolve(options.folder ?? mkdtempSync(join(tmpdir(), "mutants-"))));
+} catch (error) {
+  program.error((error as Error).message);
+}
+
+function chosenMutants(): readonly Mutant[] {
+  const { seed, skip, count } = options;
+  const given = options.services.split(",");
+  const services = given.filter((one) => one !== GENERATED).map(readService);
+  const all = [
+    ...services.flatMap((one) => namesOf(one, seed)),
+    ...(given.includes(GENERATED) ? generatedNames(seed) : []),
+  ];
+  const names =
+    program.args.length > 0 ? [...new Set(program.args)] : shuffled(all, randomOf(seed)).slice(skip, skip + count);
+  return names.map((name) => {
+    const [owner = "", choice = "none"] = name.split("/");
+    return owner === GENERATED
+      ? generatedMutant(choice)
+      : mutantOf(services.find((one) => one.name === owner) ?? readService(owner), choice);
+  });
+}
+
+async function scoreAll(mutants: readonly Mutant[], root: string): Promise<void> {
+  const waiting = mutants.values();
+  const results: Result[] = [];
+  const work = async (): Promise<void> => {
+    for (const mutant of waiting) results.push(await score(mutant, root));
+  };
+  await Promise.all(Array.from({ length: Math.max(1, options.jobs) }, work));
+  print(`\n${results.length} mutants, in ${root}`, ...totalsOf(results));
+}
+
+async function score(mutant: Mutant, root: string): Promise<Result> {
+  const began = performance.now();
+  const { verdict, line } = await runAsUser(mutant, { root, main: resolve(options.main), seed: options.seed });
+  const result = resultOf(mutant, verdict);
+  const isWrong = isNewMistake(mutant, result);
+  const seconds = Math.round((performance.now() - began) / 1000);
+  print(
+    `${result}: ${mutant.name} (${seconds} s)`,
+    mutant.does,
+    line,
+    ...labelsOf(mutant),
+    ...(isWrong ? [`see ${folderOf(mutant, root)}.*.txt`] : []),
+  );
+  const isRight = result === "failed" || result === "harmless";
+  recordResult(isWrong ? "failed" : isRight ? "passed" : "skipped", `mutant ${mutant.name}: ${result}`);
+  if (isWrong) process.exitCode = 1;
+  return result;
+}
+
+function labelsOf({ harmless, unrelated, missed }: Mutant): readonly string[] {
+  return Object.entries({ harmless, unrelated, missed }).flatMap(([label, why]) => (why ? `${label}: ${why}` : []));
+}
+
+function wholeNumber(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError("Expected a whole number.");
+  return Number(text);
+}
+
+function print(...lines: readonly string[]): void {
+  process.stdout.write(`${lines.join("\n    ")}\n`);
+}

@@ -1,0 +1,60 @@
+/** One case: a service with at most one mutation and some harmless changes. Its name is enough to make it again. */
+import { type Random, randomOf } from "../../core/random.ts";
+import type { Files, Service } from "./service.ts";
+import { variationsOf, varied } from "./variations.ts";
+
+export interface Mutant {
+  /** Such as `lease/check-3fa2+audit+routes`, or `lease/none+audit` without a mutation. */
+  readonly name: string;
+  readonly does: string;
+  readonly service: Pick<Service, "install" | "build" | "migrate" | "start" | "env" | "answers" | "effects">;
+  readonly files: Files;
+  /** Why it does no harm. Undefined: it counts as harmful. */
+  readonly harmless: string | undefined;
+  /** Its bug, if that needs no duplicate, race, fault, or second key. A test of the business finds it, so no seed draws it. */
+  readonly unrelated?: string | undefined;
+  /** Why no run finds its harm. */
+  readonly missed?: string | undefined;
+}
+
+const NONE = "none";
+const MOST_VARIATIONS = 2;
+/** For so many mutations, a service gets one case that has only harmless changes. */
+const MUTATIONS_PER_CONTROL = 12;
+
+/** `choice`: the part of a name after its slash. */
+export function mutantOf(service: Service, choice: string): Mutant {
+  const [id = NONE, ...variations] = choice.split("+");
+  const mutation = service.mutations.find((one) => one.id === id);
+  if (!mutation && id !== NONE)
+    throw new Error(`found ${id}, expected ${NONE} or a mutation that --list shows for ${service.name}`);
+  const unknown = variations.find((one) => !variationsOf(service).includes(one));
+  if (unknown !== undefined) throw new Error(`found +${unknown}, expected one of: ${variationsOf(service).join(" ")}`);
+  return {
+    name: `${service.name}/${choice}`,
+    does: mutation ? `${mutation.path}:${mutation.line} ${mutation.does}` : "has no mutation",
+    service,
+    files: varied(service, { ...service.files, ...(mutation && { [mutation.path]: mutation.text }) }, variations),
+    harmless: mutation ? service.harmless[id] : "The service is correct.",
+    unrelated: service.unrelated[id],
+    missed: service.missed[id],
+  };
+}
+
+/** The name of each mutation of the service, with the harmless changes that the seed gives it. */
+export function namesOf(service: Service, seed: number): readonly string[] {
+  const fitting = variationsOf(service);
+  const controls = Array<string>(Math.ceil(service.mutations.length / MUTATIONS_PER_CONTROL)).fill(NONE);
+  const related = service.mutations.map(({ id }) => id).filter((id) => !(id in service.unrelated));
+  const names = [...controls, ...related].map((id, index) => {
+    const random = randomOf(seed).fork(`${service.name} ${id === NONE ? index : id}`);
+    const count = random.below(MOST_VARIATIONS + 1) + (id === NONE ? 1 : 0);
+    return [`${service.name}/${id}`, ...shuffled(fitting, random).slice(0, count)].join("+");
+  });
+  return [...new Set(names)];
+}
+
+/** The place of a name does not depend on the others, so a new service keeps their order. */
+export function shuffled(names: readonly string[], random: Random): readonly string[] {
+  return names.toSorted((one, other) => random.fork(one).next() - random.fork(other).next());
+}

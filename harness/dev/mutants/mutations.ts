@@ -1,0 +1,55 @@
+/** Applies each operator at every place of a file where it fits. So no author chooses the bug. */
+import { hashOf } from "../../core/random.ts";
+import {
+  withoutCondition,
+  withoutKeyColumn,
+  withoutLock,
+  withoutTransaction,
+  withoutUnique,
+} from "./operators/guards.ts";
+import { withoutFingerprintField, withoutKeyPart } from "./operators/parts.ts";
+import { edited, type Operator, sourceOf } from "./operators/source.ts";
+import { outsideTransaction, withoutCheck, withSwallowedError, withSwappedSteps } from "./operators/steps.ts";
+
+export interface Mutation {
+  /** Such as `lock-3fa2`. It stays the same while its own line does, so a label outlives other edits of the file. */
+  readonly id: string;
+  readonly path: string;
+  readonly line: number;
+  readonly does: string;
+  /** The whole file after the mutation. */
+  readonly text: string;
+}
+
+export const OPERATORS: Readonly<Record<string, readonly Operator[]>> = {
+  lock: [withoutLock],
+  unique: [withoutUnique],
+  transaction: [withoutTransaction, outsideTransaction],
+  condition: [withoutCondition],
+  check: [withoutCheck],
+  key: [withoutKeyColumn, withoutKeyPart],
+  fingerprint: [withoutFingerprintField],
+  swallow: [withSwallowedError],
+  swap: [withSwappedSteps],
+};
+
+export function mutationsOf(path: string, text: string): readonly Mutation[] {
+  const source = sourceOf(path, text);
+  const lines = text.split("\n");
+  const ids = new Set<string>();
+  return Object.entries(OPERATORS).flatMap(([kind, operators]) =>
+    operators
+      .flatMap((operator) => operator(source))
+      .map(({ does, edits }) => {
+        const line = text.slice(0, edits[0].from).split("\n").length;
+        const id = unusedId(kind, `${path} ${does} ${lines[line - 1]?.trim()}`, ids);
+        ids.add(id);
+        return { id, path, line, does, text: edited(text, edits) };
+      }),
+  );
+}
+
+function unusedId(kind: string, text: string, used: ReadonlySet<string>): string {
+  const id = `${kind}-${hashOf(text).toString(16).slice(-4)}`;
+  return used.has(id) ? unusedId(kind, `${text} again`, used) : id;
+}

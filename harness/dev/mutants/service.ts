@@ -1,0 +1,68 @@
+/** A correct service that gets mutated: a folder with its code, `smoke.mjs`, and `service.yaml`. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join, relative, resolve } from "node:path";
+import { parse } from "yaml";
+import { z } from "zod";
+import { PROJECT } from "../testing/command.ts";
+import { type Mutation, mutationsOf } from "./mutations.ts";
+
+/** The text of each file, by its path. */
+export type Files = Readonly<Record<string, string>>;
+
+const SERVICES = join(PROJECT, "harness", "dev", "mutants", "services");
+const TEXTS = z.record(z.string(), z.string());
+
+/** README.md explains each key. */
+const MANIFEST = z.strictObject({
+  copy: TEXTS.default({}),
+  mutate: z.array(z.string()).min(1),
+  install: z.string().optional(),
+  build: z.string().optional(),
+  migrate: z.string().optional(),
+  start: z.string(),
+  env: TEXTS.default({}),
+  answers: z.record(z.string(), z.unknown()).default({}),
+  effects: z.array(z.string()).default([]),
+  variations: z.record(z.string(), z.record(z.string(), TEXTS)).default({}),
+  harmless: TEXTS.default({}),
+  unrelated: TEXTS.default({}),
+  missed: TEXTS.default({}),
+});
+
+export interface Service extends z.infer<typeof MANIFEST> {
+  readonly name: string;
+  readonly files: Files;
+  readonly mutations: readonly Mutation[];
+}
+
+export const SERVICE_NAMES = readdirSync(SERVICES).filter((name) => existsSync(join(SERVICES, name, "service.yaml")));
+
+export const CLIENT: Files = { "client.mjs": readFileSync(join(SERVICES, "client.mjs"), "utf8") };
+
+/** `given`: the name of one of our services, or a folder. */
+export function readService(given: string): Service {
+  const folder = SERVICE_NAMES.includes(given) ? join(SERVICES, given) : resolve(given);
+  const path = join(folder, "service.yaml");
+  if (!existsSync(path))
+    throw new Error(`found ${given}, expected a folder with service.yaml, or one of: ${SERVICE_NAMES.join(" ")}`);
+  const { data: manifest, error } = MANIFEST.safeParse(parse(readFileSync(path, "utf8")));
+  if (error) throw new Error(`${path}: ${z.prettifyError(error)}`);
+  const own = pathsIn(folder)
+    .filter((one) => one !== path)
+    .map((one) => [relative(folder, one), one] as const);
+  const texts = [...own, ...Object.entries(manifest.copy)].map(([to, from]) => [
+    to,
+    readFileSync(resolve(PROJECT, from), "utf8"),
+  ]);
+  const files: Files = { ...CLIENT, ...Object.fromEntries(texts) };
+  const absent = ["smoke.mjs", ...manifest.mutate].find((one) => files[one] === undefined);
+  if (absent) throw new Error(`found no ${absent} in ${folder}. Add the file, or name it under \`copy\``);
+  const mutations = manifest.mutate.flatMap((one) => mutationsOf(one, files[one] ?? ""));
+  return { ...manifest, name: basename(folder), files, mutations };
+}
+
+function pathsIn(folder: string): readonly string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !["node_modules", ".venv", ".git", "__pycache__"].includes(name))
+    .flatMap((entry) => (entry.isDirectory() ? pathsIn(join(folder, entry.name)) : [join(folder, entry.name)]));
+}

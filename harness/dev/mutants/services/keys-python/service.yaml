@@ -1,0 +1,10 @@
+# A table of keys in one transaction, in FastAPI.
+copy: { main.py: targets/examples/fastapi/main.py, smoke.mjs: harness/dev/mutants/services/keys-go/smoke.mjs }
+mutate: [main.py]
+install: python3 -m venv .venv && .venv/bin/pip install --quiet 'psycopg[binary,pool]>=3.2,<4' 'fastapi>=0.115,<1' 'uvicorn>=0.34,<1'
+start: exec .venv/bin/python -m uvicorn main:app --host 127.0.0.1 --port $PORT --log-level warning
+effects: [select count(*) from orders, select sum(amount) from orders]
+harmless:
+  condition-48d4: It deletes more keys, but only expired ones.
+  condition-cb9c: It deletes more keys, but only expired ones.
+  swallow-3faf: The error aborts the transaction, so its next statement fails, and the retry does all of the work.

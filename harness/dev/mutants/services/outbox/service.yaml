@@ -1,0 +1,31 @@
+# Requests without keys and a transactional outbox, in Node.js.
+mutate: [server.mjs]
+start: exec node server.mjs
+env: { WAREHOUSE_URL: "${dependency.warehouse}" }
+effects: [select stock from products, "select quantity, status from orders"]
+variations:
+  cache:
+    server.mjs:
+      "create table": "create table if not exists rates (name text primary key, rate int, expires_at timestamptz); create table"
+      'if (request.url === "/orders")': |-
+        if ((await pool.query("select rate from rates where expires_at > now()")).rowCount === 0)
+          await pool.query("insert into rates values ('eur', 108, now() + interval '60 s') on conflict (name) do update set expires_at = excluded.expires_at");
+        if (request.url === "/orders")
+harmless:
+  lock-0c42: Two relays may send one message, but with the same provider key.
+  transaction-5d93: Two relays may send one message, but with the same provider key.
+  transaction-eb1e: Two relays may send one message, but with the same provider key.
+  transaction-e36f: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
+  swallow-17e6: A `begin` fails only with its connection, so the next statement fails too.
+  swallow-40fe: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+  swallow-2ab8: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+  swallow-67c6: The message stays due, and is sent again with the same provider key.
+  swap-a68e: Both steps are in one transaction, and neither depends on the other.
+  swap-d11a: Both steps are in one transaction, and neither depends on the other.
+  swap-4c49: Both steps are in one transaction, and neither depends on the other.
+  swap-97a8: Both steps are in one transaction, and neither depends on the other.
+unrelated:
+  transaction-3da5: The relay waits for its own lock at its first message.
+  condition-6d40: The relay never gets past its first message.
+  check-dcce: A single order may exceed the stock.
+  swap-b235: A single order for the last units is refused.

@@ -1,0 +1,24 @@
+# Row locks, an inbox, and a job that sends mails, in Fastify.
+copy: { server.mjs: targets/examples/wallet/server.mjs, smoke.mjs: targets/examples/wallet/smoke.mjs }
+mutate: [server.mjs]
+start: exec node server.mjs
+env: { MAIL_URL: "${dependency.mail}" }
+effects: [select balance from wallets, "select amount, status from payments"]
+variations:
+  key-in-body:
+    server.mjs: { 'headers: { "idempotency-key": key }, body: { amount }': "body: { amount, request_id: key }" }
+    smoke.mjs: { '}, { "idempotency-key":': ", request_id:" }
+harmless:
+  lock-0e39: Two workers may send one mail, but with the same provider key.
+  condition-a302: Two workers may send one mail, but with the same provider key.
+  unique-4ebc: The lock of the wallet is a second guard, because the lookup of the key comes after it.
+  transaction-1b5e: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
+  check-8ac8: An idle poll throws an error, which is logged.
+  swallow-17e6: A `begin` fails only with its connection, so the next statement fails too.
+  swallow-5dee: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+  swallow-a148: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+  swallow-fe89: The mail is due again, and is sent with the same provider key.
+  swap-e62b: A refusal rolls the mail back.
+  swap-1cd8: Both steps are in one transaction, and neither depends on the other.
+unrelated:
+  check-41ee: A single payment may exceed the balance.

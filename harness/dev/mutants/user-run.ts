@@ -1,0 +1,76 @@
+/** Runs a mutant as a user would: `init` with its smoke test, and then `run --quick`. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseDocument } from "yaml";
+import { runProcess } from "../testing/command.ts";
+import type { Mutant } from "./mutant.ts";
+import { folderOf, writeProject } from "./project-folder.ts";
+
+/** `invalid`: it does not compile, or its own smoke test fails. `error`: Idemproof gave no verdict. */
+export type Verdict = "pass" | "fail" | "ask" | "invalid" | "error";
+
+export interface Judgement {
+  readonly verdict: Verdict;
+  /** The line of the output that says most about it. */
+  readonly line: string;
+}
+
+export interface RunOptions {
+  readonly root: string;
+  /** The `main.js` of the build under test. */
+  readonly main: string;
+  readonly seed: number;
+}
+
+const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", FAIL: "fail", INCONCLUSIVE: "ask" };
+/** A mutant may hang in each trial. */
+const BUDGET = "5m";
+
+export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions): Promise<Judgement> {
+  const { start, migrate, env, answers } = mutant.service;
+  const directory = folderOf(mutant, root);
+  const failure = await writeProject(mutant, root);
+  if (failure !== undefined) return { verdict: "invalid", line: lineOf(failure, /^.*:\d+.*/m) };
+  const idemproof = async (...args: readonly string[]) => {
+    const { code, stdout, stderr } = await runProcess(process.execPath, [main, ...args], { directory });
+    // Beside the project, because a run watches the files in it.
+    writeFileSync(`${directory}.${args[0]}.txt`, stderr + stdout);
+    return { code, output: stderr + stdout };
+  };
+
+  const variables = Object.entries(env).flatMap((pair) => ["--env", pair.join("=")]);
+  const mocks = Object.values(env)
+    .flatMap((value) => /(?<=\$\{dependency\.)\w+/.exec(value) ?? [])
+    .flatMap((name) => ["--dependency", name]);
+  const flags = ["--start", start, ...(migrate ? ["--migrate", migrate] : []), ...variables, ...mocks];
+  const init = await idemproof("init", "--yes", "--record-command", "node smoke.mjs", ...flags);
+  if (init.code !== 0) {
+    const [assertion] = /(?:Assertion|Timeout)Error.*/.exec(init.output) ?? [];
+    return assertion
+      ? { verdict: "invalid", line: assertion }
+      : { verdict: "error", line: lineOf(init.output, /^idemproof: (?!the sandbox).*/m) };
+  }
+  addAnswers(join(directory, "target.yaml"), answers);
+  const { output } = await idemproof(
+    "run",
+    "target.yaml",
+    "--quick",
+    "--bail",
+    "--budget",
+    BUDGET,
+    "--seed",
+    String(seed),
+  );
+  const verdict = VERDICTS[/^(PASS|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""] ?? "error";
+  return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(\?|inconclusive|PASS).*/m) };
+}
+
+function addAnswers(path: string, answers: Mutant["service"]["answers"]): void {
+  const target = parseDocument(readFileSync(path, "utf8"));
+  for (const [key, value] of Object.entries(answers)) target.setIn(key.split("."), value);
+  writeFileSync(path, String(target));
+}
+
+function lineOf(output: string, pattern: RegExp): string {
+  return pattern.exec(output)?.[0] ?? output.trim().split("\n").at(-1) ?? "";
+}
