@@ -119,8 +119,14 @@ export class CleanPlays {
     return undefined;
   }
 
-  /** The sites at which one more user does not add its unit, from these sums on. */
-  async control(journey: Journey, from: Sums): Promise<readonly string[]> {
+  /** The sites at which new users no longer add their unit. One user may only have met a rare defect, so it takes two. */
+  async control(journey: Journey): Promise<readonly string[]> {
+    const first = await this.#otherThanUnit(journey);
+    return first.length === 0 ? [] : (await this.#otherThanUnit(journey)).filter((site) => first.includes(site));
+  }
+
+  async #otherThanUnit(journey: Journey): Promise<readonly string[]> {
+    const from = await this.#reader.read();
     const { stop } = await this.#play(journey, 1);
     return stop && !stop.isIdle ? [] : [...growth(journey.unit, growth(from, await this.settled())).keys()];
   }

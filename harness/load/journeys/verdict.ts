@@ -63,7 +63,7 @@ async function settledSums(
 }
 
 export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Verdict> {
-  const { reader, plays, journeys, stage } = ready;
+  const { plays, journeys, stage } = ready;
   const { books, hasFaults, leftMs, earlier } = ended;
   const { file } = stage.target;
   const sites = judgedSites(ready);
@@ -79,7 +79,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   // A service may rightly do something else for its later users, such as put them on a waiting list.
   const changed = new Set<string>();
   for (const journey of end.isQuiet && end.found.some(({ excuse }) => !excuse) ? journeys : [])
-    for (const site of await plays.control(journey, await reader.read())) changed.add(site);
+    for (const site of await plays.control(journey)) changed.add(site);
   const found = end.found.map((one): SumFinding => {
     const text =
       !end.isQuiet || isEarly
