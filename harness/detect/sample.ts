@@ -1,7 +1,8 @@
 /** A request that may become an operation of the target file, and the fields of its body. */
 
 import { grouped } from "../core/grouped.ts";
-import { isMap, parseJson, pointerTo, stepsOf } from "../core/json.ts";
+import { isMap, parseJson, stepsOf } from "../core/json.ts";
+import { type Leaf, leavesOf } from "../core/leaves.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { BODY_DEPTH_MAX } from "./body-depth.ts";
 import type { KeyPlace } from "./key-place.ts";
@@ -67,21 +68,11 @@ interface Keyless {
 /** A form is accepted with a redirect. */
 export const REDIRECTS = [302, 303];
 
-export interface Leaf {
-  /** A JSON pointer. */
-  readonly pointer: string;
-  readonly value: unknown;
-}
+export type { Leaf };
 
 /** The fields of a JSON text that hold a single value, also inside others. */
 export function leavesIn(text: string): readonly Leaf[] {
-  return leavesOf(parseJson(text), "");
-}
-
-function leavesOf(value: unknown, pointer: string, depth = 0): readonly Leaf[] {
-  if (depth > BODY_DEPTH_MAX) return [];
-  if (typeof value !== "object" || value === null) return pointer === "" ? [] : [{ pointer, value }];
-  return Object.entries(value).flatMap(([name, one]) => leavesOf(one, `${pointer}${pointerTo(name)}`, depth + 1));
+  return leavesOf(parseJson(text), BODY_DEPTH_MAX);
 }
 
 export function nameAt(pointer: string): string {
@@ -100,7 +91,7 @@ export function writtenRequest({ method, path, headers, body, isForm }: Sample):
 
 /** The first `{name}` in a path of the request or its setup that still needs a value. */
 export function openParameter({ path, setup, ownSetup }: Sample): string | undefined {
-  const paths = leavesOf([setup, ownSetup], "").filter(({ pointer }) => pointer.endsWith("/request/path"));
+  const paths = leavesOf([setup, ownSetup], BODY_DEPTH_MAX).filter(({ pointer }) => pointer.endsWith("/request/path"));
   return /(?<!\$)\{[\w%.-]+\}/.exec([path, ...paths.map(({ value }) => value)].join(" "))?.[0];
 }
 

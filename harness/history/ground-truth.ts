@@ -65,6 +65,8 @@ function groundTruth<Value>(
   if (value === null || value === undefined) {
     return { known: false, absent: false, reason: `the last reading has no result for \`${what}\`` };
   }
+  if (what === "effects" && final.partial !== undefined)
+    return { known: false, absent: false, reason: final.partial, atLeast: effectsByReference(final.effects ?? []) };
   return { known: true, value };
 }
 

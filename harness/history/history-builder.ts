@@ -36,6 +36,7 @@ export class HistoryBuilder {
   #steps: InterleavingStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
   #busy: History["busy"] = [];
+  #spending: RunHistory["spending"];
   #lastAt: Micros = 0;
   /** Outcomes whose attempt is missing. */
   #orphans = 0;
@@ -52,6 +53,10 @@ export class HistoryBuilder {
   }
 
   add(event: Event): void {
+    if (event.type === "spent") {
+      this.#spending = event.spending;
+      return;
+    }
     if (event.type === "trial" || event.type === "minimised") this.#addExperiment(event);
     // After the first trial, what the watchers of the run still notice comes from the trials.
     if (this.#experiments !== null) return;
@@ -162,6 +167,7 @@ export class HistoryBuilder {
       scenarios,
       ...(this.#tables.size > 0 && { tables: new Map(this.#tables) }),
       ...(this.#experiments && { experiments: { ...this.#experiments, trials: this.#experiments.trials.build() } }),
+      ...(this.#spending && { spending: this.#spending }),
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),
       ending: this.#end?.ending ?? "cut",

@@ -1,5 +1,5 @@
 /** A request that a rate limit refuses tests nothing, and the reader must learn that the limit is the cause. */
-import type { History } from "../model/run/history.ts";
+import type { History, OperationRecord, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { hasResponse, meaningIn } from "./evidence/responses/responses.ts";
@@ -16,4 +16,20 @@ export function withRateLimit(history: History, others: readonly Reason[]): read
     remedy: others[0]?.remedy ?? "run-again",
   };
   return 2 * refused >= responses.length ? [reason, ...others] : [...others, reason];
+}
+
+/**
+ * The operations that a rate limit has touched. If only duplicates in flight got 429, that is how the service tells
+ * them to wait.
+ */
+export function throttledOperations(history: History): ReadonlySet<OperationRecord> {
+  const isRefused = (one: Recorded): boolean => one.outcome.kind === "responded" && one.outcome.status === 429;
+  const isDuplicate = (one: Recorded, all: readonly Recorded[]): boolean =>
+    all.some((other) => !isRefused(other) && other.invokedAt < one.completedAt && one.invokedAt < other.completedAt);
+  if (isUnderLoad(history.scenario)) return new Set();
+  const touched = history.operations.filter(({ attempts }) => attempts.some(isRefused));
+  const hasLimit = touched.some(({ attempts }) =>
+    attempts.some((one) => isRefused(one) && !isDuplicate(one, attempts)),
+  );
+  return new Set(hasLimit ? touched : []);
 }

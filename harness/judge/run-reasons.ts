@@ -28,18 +28,19 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;
   if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
   reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history), ...workReasons(history, scenarios));
+  const flag = history.run?.recipe?.source.kind === "direct" ? "add --effects 'GET <the list of the objects>'" : null;
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
   // The answer to a question about a table may show the executions.
   const isAsked = history.run?.undecided !== undefined && Boolean(history.watchedTables?.warnings.length);
   if (distinguishable.includes(false) && !distinguishable.includes(true) && !isAsked) {
     reasons.push(
       "every operation got the same response and no response is marked as a replay, so a second execution would " +
-        "look like a replay: add `effects` or `replay.marker` to the target file",
+        `look like a replay: ${flag ?? "add `effects` or `replay.marker` to the target file"}`,
     );
   }
   if (scenarios.some(({ hasSeveralIds }) => hasSeveralIds) && !isAsked)
     reasons.push(
-      "a request and its duplicate got different values of `id`, so the service may have executed both. Only its database shows that: add `effects` to a target file",
+      `a request and its duplicate got different values of \`id\`, so the service may have executed both. Only its database shows that: ${flag ?? "add `effects` to a target file"}`,
     );
   return reasons;
 }

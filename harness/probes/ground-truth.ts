@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { sendOnce } from "../burst/send-once.ts";
 import { messageOf } from "../core/fail.ts";
 import type { Account } from "../model/run/account.ts";
 import type { Effect, GroundTruthReading, KeyRecord } from "../model/run/event.ts";
@@ -11,7 +12,9 @@ import { EFFECT_WITHIN_MS, KEY_PART_MIN, QUIET_READINGS_MS, WORKER_BACKLOG_MS } 
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { readCommand } from "./command.ts";
-import { readHttp } from "./http.ts";
+import { type Extent, listOf, readHttp } from "./http.ts";
+import { lastListReading } from "./list/last-list-reading.ts";
+import type { PagedList } from "./list/paged-list.ts";
 import { checkedRows, effectOf, PROBES, type ProbeName, recordOf, SourceFailed } from "./probe-rows.ts";
 import { QueryFailed } from "./query-failed.ts";
 import type { QueryReader, Reading, Row } from "./reading.ts";
@@ -26,6 +29,8 @@ const FAILING_MS = 2_000;
 export interface GroundTruthOptions {
   readonly file: Pick<TargetFile, ProbeName>;
   readonly urls: readonly URL[];
+  /** Sends a request for rows within the rate limit of the service. */
+  readonly send?: typeof sendOnce | undefined;
   /** The folder of the target file, in which commands run. */
   readonly directory?: string;
   /** The URLs of the environment's databases by their names, for sources with `on: postgres`. */
@@ -66,6 +71,15 @@ export class GroundTruthProbe {
     return PROBES.some((name) => file[name] !== undefined) || Boolean(processor);
   }
 
+  /** Only if the effects come from the list of a running service. It costs requests there, and it may lag. */
+  get list(): PagedList | undefined {
+    return listOf(this.#options.file.effects);
+  }
+
+  get lagMs(): number {
+    return this.list?.lagMs ?? 0;
+  }
+
   /** The target has acknowledged this operation. The last reading waits for its effect. */
   expect(reference: string): void {
     this.#acknowledged.add(reference);
@@ -89,11 +103,11 @@ export class GroundTruthProbe {
   }
 
   /** Reads the ground truth once. A failed reading is evidence too, so this rejects only when aborted. */
-  async read(withinMs = READ_MS): Promise<GroundTruthReading> {
+  async read(withinMs = READ_MS, extent: Extent = "announced"): Promise<GroundTruthReading> {
     const { signal, secrets } = this.#options;
     const timeoutMs = Math.max(1, Math.round(Math.min(withinMs, READ_MS)));
     try {
-      const [own, account] = await Promise.all([this.#own(timeoutMs), this.#account()]);
+      const [own, account] = await Promise.all([this.#own(timeoutMs, extent), this.#account()]);
       return { ...own, ...(account === null ? {} : { account }), quiet: false, failure: null };
     } catch (error) {
       signal.throwIfAborted();
@@ -127,6 +141,9 @@ export class GroundTruthProbe {
    * a worker may take for its next job. It is not quiet while a worker still catches up.
    */
   async readAtTheEnd(withinMs: number, pauseMs = 0): Promise<GroundTruthReading> {
+    const { file, signal } = this.#options;
+    const read = (extent: Extent) => this.read(READ_MS, extent);
+    if (this.list) return lastListReading(this.list, { read, acknowledged: [...this.#acknowledged], signal });
     const waitMs = Math.max(EFFECT_WITHIN_MS, pauseMs);
     const limit = performance.now() + WORKER_BACKLOG_MS;
     let end = performance.now() + waitMs;
@@ -138,10 +155,13 @@ export class GroundTruthProbe {
       if (performance.now() > limit) return { ...last, quiet: false };
       end = performance.now() + waitMs;
     }
+    const isMissing = this.#lacks(last, this.#acknowledged) || this.#lacks(last, this.#seen);
+    if (isMissing && last.quiet && file.effects && "http" in file.effects)
+      last = { ...(await read("whole")), quiet: true };
     if (!this.#lacks(last, this.#seen)) return last;
-    const failure =
+    const partial =
       "`effects` no longer shows the effects of the first requests: found only a part of the rows, such as one page, expected all";
-    return { effects: null, records: null, quiet: false, failure };
+    return { partial, ...last };
   }
 
   /** The key in a record that is only a part of the key that was sent, or null. */
@@ -157,11 +177,13 @@ export class GroundTruthProbe {
     return [...references].some((reference) => !there.has(reference));
   }
 
-  async #own(timeoutMs: number): Promise<Pick<GroundTruthReading, ProbeName>> {
+  async #own(timeoutMs: number, extent: Extent): Promise<Pick<GroundTruthReading, ProbeName | "partial">> {
     const { file, isOurs, isOurKey, secrets, ofOperations = (_, rows) => rows } = this.#options;
-    const readings = await this.#readings(timeoutMs);
+    const readings = await this.#readings(timeoutMs, extent);
+    const { partial } = readings.get("effects") ?? {};
     const rowsOf = (name: ProbeName): readonly Row[] | null => {
       const reading = readings.get(name);
+      if (reading?.partial && name !== "effects") throw new SourceFailed(name, reading.partial);
       return reading === undefined ? null : checkedRows(name, reading);
     };
     const effects = rowsOf("effects")?.map((row) => effectOf(row, secrets)) ?? null;
@@ -169,14 +191,15 @@ export class GroundTruthProbe {
     const totals = rowsOf("totals")?.map((row) => effectOf(row, secrets));
     return {
       effects: effects && ofOperations("effects", effects).filter(({ operation }) => isOurs(operation)),
+      ...(partial && { partial: redacted(partial, secrets) }),
       records: records?.filter(({ key }) => isOurKey(key)) ?? null,
       ...(totals && { totals: ofOperations("totals", totals).filter(({ operation }) => isOurs(operation)) }),
     };
   }
 
   /** Sources in one database are read as of one moment. */
-  async #readings(timeoutMs: number): Promise<ReadonlyMap<ProbeName, Reading>> {
-    const { file, urls, databases, names = databases, sqlAt, directory = ".", signal } = this.#options;
+  async #readings(timeoutMs: number, extent: Extent = "announced"): Promise<ReadonlyMap<ProbeName, Reading>> {
+    const { file, urls, databases, names = databases, sqlAt, directory = ".", signal, send } = this.#options;
     const readings = new Map<ProbeName, Reading>();
     const byUrl = new Map<string, { readonly name: ProbeName; readonly sql: string }[]>();
     const others: Promise<unknown>[] = [];
@@ -184,7 +207,7 @@ export class GroundTruthProbe {
       const source = file[name];
       if (source === undefined) continue;
       if ("http" in source) {
-        const reading = readHttp(urls, source, signal, timeoutMs);
+        const reading = readHttp(urls, source, { signal, timeoutMs, send }, extent);
         others.push(named(name, reading).then((found) => readings.set(name, found)));
         continue;
       }

@@ -2,9 +2,12 @@
  * Reads the target's ground truth over HTTP. The target file has the path, a pointer to the rows, and one for each
  * column.
  */
+
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
-import { parseJson, valueAt } from "../core/json.ts";
-import { excerpt, type HttpRequest, type Responded } from "../model/target/operation.ts";
+import { valueAt } from "../core/json.ts";
+import type { HttpRequest, Responded } from "../model/target/operation.ts";
+import { type ListSource, PageWalker } from "./list/page-walker.ts";
+import { type ListRows, type PagedList, rowsOn } from "./list/paged-list.ts";
 import type { Reading } from "./reading.ts";
 
 /** Limit for one response. The ground truth of a test is much smaller. */
@@ -19,54 +22,92 @@ export interface HttpGroundTruth {
   readonly columns: Readonly<Record<string, string>>;
 }
 
+/** Which pages are read. `unannounced`: also those that no page points to. `whole`: also those with old rows. */
+export type Extent = "announced" | "unannounced" | "whole";
+
+interface Sending {
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+  /** Keeps to the rate limit of the service. Default: `sendOnce`. */
+  readonly send?: typeof sendOnce | undefined;
+}
+
+type Followed = { readonly list: PagedList; readonly read: (extent: Extent) => Promise<Reading> };
+
+const followed = new WeakMap<object, Followed>();
+
+/** From now on, every probe reads this source through the list. Probes that read at the same time share the requests. */
+export function followList(
+  source: HttpGroundTruth,
+  list: PagedList,
+  readingIn: (rows: readonly unknown[]) => Reading,
+): void {
+  const running = new Map<Extent, Promise<ListRows>>();
+  const begin = (extent: Extent): Promise<ListRows> =>
+    (extent === "whole" ? list.readWhole() : list.read(extent === "unannounced")).finally(() => running.delete(extent));
+  const read = async (extent: Extent): Promise<Reading> => {
+    const reading = running.get(extent) ?? begin(extent);
+    running.set(extent, reading);
+    const { rows, ...rest } = await reading;
+    return { ...readingIn(rows), ...rest };
+  };
+  followed.set(source, { list, read });
+}
+
+export function listOf(source: object | undefined): PagedList | undefined {
+  return source && followed.get(source)?.list;
+}
+
 export async function readHttp(
   urls: readonly URL[],
   groundTruth: HttpGroundTruth,
-  signal: AbortSignal,
-  timeoutMs: number,
+  sending: Sending,
+  extent: Extent,
 ): Promise<Reading> {
-  const [method = "GET", path = "/"] = groundTruth.http.split(" ");
-  const request = { method, path, headers: { ...groundTruth.headers }, body: "" };
-  const response = await firstResponse(urls, request, signal, timeoutMs);
-  if (response.status !== 200) {
-    throw new Error(
-      `${groundTruth.http} responded ${response.status} with ${excerpt(response.body.text)}, expected 200`,
-    );
+  const known = followed.get(groundTruth);
+  if (known) return known.read(extent);
+  const [method, path = "/"] = groundTruth.http.split(" ");
+  const walker = new PageWalker(listSourceOf(urls, groundTruth, sending), groundTruth.rows, groundTruth.columns["id"]);
+  const first = await walker.page(path);
+  if (!Array.isArray(valueAt(first.document, groundTruth.rows))) {
+    const place = groundTruth.rows === "" ? "the top of its response" : groundTruth.rows;
+    throw new Error(`${groundTruth.http}: found no list at ${place}, expected the rows there`);
   }
-  const rows = rowsIn(response, groundTruth);
-  const names = Object.entries(groundTruth.columns);
+  const { rows, ...rest } = await rowsOn(walker.from(first, method === "GET" && extent !== "announced"));
+  return { ...readingOf(rows, groundTruth), ...rest };
+}
+
+export function readingOf(rows: readonly unknown[], { columns }: HttpGroundTruth): Reading {
+  const names = Object.entries(columns);
   return {
     columns: names.map(([column]) => column),
     rows: rows.map((row) => Object.fromEntries(names.map(([column, pointer]) => [column, valueAt(row, pointer)]))),
   };
 }
 
+export function listSourceOf(
+  urls: readonly URL[],
+  { http, headers = {} }: Pick<HttpGroundTruth, "http" | "headers">,
+  sending: Sending,
+): ListSource {
+  const [method = "GET"] = http.split(" ");
+  const [base] = urls;
+  if (base === undefined) throw new Error(`${http} got no URL`);
+  return { line: http, base, get: (path) => firstResponse(urls, { method, path, headers, body: "" }, sending) };
+}
+
 /** Tries one replica after another, because a fault may have paused or ended one. All return the same rows. */
 async function firstResponse(
   urls: readonly URL[],
   request: HttpRequest,
-  signal: AbortSignal,
-  timeoutMs: number,
+  { signal, timeoutMs, send = sendOnce }: Sending,
 ): Promise<Responded> {
   const share = Math.ceil(Math.min(timeoutMs, RESPONSE_MS) / Math.max(1, urls.length));
   const losses: string[] = [];
   for (const url of urls) {
-    const outcome = await sendOnce(url, request, { timeoutMs: share, bytesMax: GROUND_TRUTH_BYTES_MAX, signal });
+    const outcome = await send(url, request, { timeoutMs: share, bytesMax: GROUND_TRUTH_BYTES_MAX, signal });
     if (outcome.kind === "responded") return outcome;
     losses.push(lossInWords(outcome, share));
   }
-  throw new Error(`${request.method} ${request.path} got ${[...new Set(losses)].join(", and ") || "no URL"}`);
-}
-
-function rowsIn(response: Responded, groundTruth: HttpGroundTruth): readonly unknown[] {
-  const document = parseJson(response.body.text);
-  if (document === undefined) {
-    throw new Error(
-      `${groundTruth.http} responded with ${excerpt(response.body.text) || "an empty body"}, expected JSON`,
-    );
-  }
-  const rows = valueAt(document, groundTruth.rows);
-  if (Array.isArray(rows)) return rows;
-  const place = groundTruth.rows === "" ? "the top of its response" : groundTruth.rows;
-  throw new Error(`${groundTruth.http}: found no list at ${place}, expected the rows there`);
+  throw new Error(`${request.method} ${request.path} got ${[...new Set(losses)].join(", and ")}`);
 }

@@ -4,6 +4,8 @@ import { Failure } from "../core/fail.ts";
 export interface Reading {
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
+  /** Why rows may be missing. */
+  readonly partial?: string;
 }
 
 /** Reads the results of all queries as of one moment, and writes nothing. Throws `QueryFailed` for a refused query. */

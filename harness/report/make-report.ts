@@ -129,6 +129,7 @@ function withoutSummary(
         ...(scenario.repeats && { repeats: scenario.repeats.map(({ remedy, reason }) => ({ remedy, reason })) }),
       }),
     ),
+    ...(history.spending && { spent: history.spending }),
     ...searchIn(judgement),
     ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),

@@ -6,6 +6,7 @@ import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import { replaySettingsSchema } from "../model/run/replay-settings.ts";
 import { shardStartSchema } from "../model/run/shard.ts";
 import { SKIP_KINDS } from "../model/run/skip-kind.ts";
+import { spendingSchema } from "../model/run/spending.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedSearch } from "./fuzz/sequence-report.ts";
@@ -220,6 +221,8 @@ export const reportSchema = z.strictObject({
     .optional(),
   /** Only for `run --url` without `--contract`. */
   fit: fitSchema.optional(),
+  /** Only for a service that Idemproof did not start. */
+  spent: spendingSchema.optional(),
   /** Only for `fuzz`: how much it searched. */
   fuzz: reportedSearch.optional(),
   /** Only with `--shard`: the report covers this part of a run. */

@@ -10,6 +10,7 @@ import type { Stage } from "./stage.ts";
  */
 export async function readInterim(stage: Stage): Promise<readonly Event[] | null> {
   const { name, groundTruth, running, state, target, now } = stage;
+  if (groundTruth.list) return null;
   const books = groundTruth.exists ? await groundTruth.read() : null;
   if (books?.failure || running.environmentEnded() !== null) return null;
   // Reading the tables costs far more than the query.

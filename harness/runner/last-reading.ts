@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { awaitCalls } from "./record-calls.ts";
+import { recordSpending } from "./remote/created.ts";
 import { recordSettledRules } from "./rules/record-rules.ts";
 import type { Stage } from "./stage.ts";
 import { untilWorkIsBack } from "./work/settle.ts";
@@ -14,14 +15,16 @@ const QUIET_WITHIN_MS = 10_000;
 /** Reads the ground truth when it has stopped changing, or when the wait for that is over. */
 export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true } = {}): Promise<void> {
   const { target, signal } = stage;
-  // An interrupted run does not wait until the ground truth stops changing.
-  if (signal.aborted) return;
   try {
+    // An interrupted run does not wait until the ground truth stops changing.
+    if (signal.aborted) return;
     // Each group has read what its objects left behind.
     if (!target.isRelated) await readEffects(stage, waitsForBusyTables);
     await recordSettledRules(stage);
   } catch (error) {
     if (!signal.aborted) throw error;
+  } finally {
+    recordSpending(stage);
   }
 }
 

@@ -3,12 +3,17 @@ import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
 import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
+import { boundOf } from "./remote/bound.ts";
+import type { Bound } from "./remote/meter.ts";
+import { outcomeCandidates, withOperation } from "./remote/request-fields.ts";
 import { faultsIn, planOf, sizeFor } from "./run-plan.ts";
 
 export interface Outline {
   readonly target: string;
   /** Requests for each operation. Retries and interleavings are not counted. */
   readonly requests: Readonly<Record<string, number>>;
+  /** Only with `--url`: what the run never exceeds. Each request that writes may create one object. */
+  readonly bound?: Bound;
   readonly faults: Readonly<Record<string, number>>;
   readonly scenarios: readonly string[];
   /** Their requests and faults are known only after a recording. */
@@ -20,11 +25,15 @@ const NOT_KNOWN_YET = "it runs only if the first requests of a run show the step
 
 /** Assumes a machine that has everything, such as Toxiproxy. */
 export function outlineOf(
-  target: Target,
+  given: Target,
   scenarios: readonly Scenario[],
   size: RunSize,
   isOwn: (scenario: Scenario) => boolean = () => true,
 ): Outline {
+  const { remote } = given;
+  const target = remote?.findsOutcome
+    ? withOperation(given, { outcome: outcomeCandidates(given).map(({ pointer }) => pointer) })
+    : given;
   const running = expectedParts(target.file);
   const requests = new Map(Object.keys(target.file.operations).map((name) => [name, 0]));
   const faults = new Map<string, number>();
@@ -44,6 +53,7 @@ export function outlineOf(
   return {
     target: target.file.name,
     requests: Object.fromEntries(requests),
+    ...(remote?.isDirect && { bound: boundOf(remote, Math.max(...requests.values())) }),
     faults: Object.fromEntries(faults),
     scenarios: finished,
     ...(target.file.journeys && { journeys: Object.keys(target.file.journeys) }),

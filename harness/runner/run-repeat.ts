@@ -1,8 +1,10 @@
 /** Repeats one scenario while nothing else runs, with longer timeouts and holds. */
+
 import type { ScenarioFacts } from "../model/run/history.ts";
 import type { Repeat } from "../model/run/repeat.ts";
 import { REPEAT_HOLD_MS, REPEAT_STRETCH } from "../model/run/tolerances.ts";
 import type { Budget } from "./budget.ts";
+import { Spent } from "./remote/meter.ts";
 import { manyListeners } from "./running-order.ts";
 import type { Stage } from "./stage.ts";
 
@@ -20,9 +22,13 @@ export async function runRepeat(stage: Stage, scenario: ScenarioFacts, repeat: R
     await state.played.get(id)?.({ ...stage, timeoutMs, signal }, repeat);
     budget.signal.throwIfAborted();
   } catch (error) {
-    if (!budget.signal.aborted) throw error;
+    if (!budget.signal.aborted && !(error instanceof Spent)) throw error;
     // It stays inconclusive: a skip would let the run pass.
-    const why = { reason: CUT_SHORT, kind: "no-time", isCutShort: true, isLacking: true } as const;
+    const cause =
+      error instanceof Spent
+        ? { reason: `${repeat.reason}, and ${error.message}`, kind: error.kind }
+        : ({ reason: CUT_SHORT, kind: "no-time" } as const);
+    const why = { ...cause, isCutShort: true, isLacking: true } as const;
     journal.record({ type: "scenario", at: now(), id, state: "skipped", title, ...why });
   }
 }

@@ -15,6 +15,8 @@ import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urge
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 import { untilRefundsAreDue } from "./record-calls.ts";
+import { Spent } from "./remote/meter.ts";
+import { RACE, spendingRankOf, withinAllowance } from "./remote/within-cap.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage, TrialWatch } from "./stage.ts";
@@ -79,8 +81,9 @@ async function runWaiting(
   { size, budget, progress, watch }: Setting,
 ): Promise<void> {
   const hasBudget = size.scenariosUntil !== undefined;
-  const byHarm = (all: readonly Scenario[]) =>
-    all.toSorted((one, other) => (hasBudget ? harmRankOf(one) - harmRankOf(other) : 0));
+  const hasCap = stages[0].target.remote?.objectsMax !== undefined;
+  const turnOf = hasCap ? spendingRankOf : hasBudget ? harmRankOf : () => 0;
+  const byHarm = (all: readonly Scenario[]) => all.toSorted((one, other) => turnOf(one) - turnOf(other));
   const scenarios = [...waiting].sort(byYield);
   const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
   const faulty = stages.filter(({ name }) => name !== "calm");
@@ -93,7 +96,7 @@ async function runWaiting(
       if (scenario.usesWork)
         await work?.learnIn(on).catch((error: unknown) => budget.signal.aborted || Promise.reject(error));
       else if (on.running.workers) on.running.workers.mayHaveBacklog = true;
-      const planned = planFor({ stage: on, scenario });
+      const planned = withinAllowance(on.target, scenario, planFor({ stage: on, scenario }), scenarios.length === 1);
       // If the search for jobs was cut short, a skip would wrongly say that there are none.
       const isSkipped = "skip" in planned && !(scenario.usesWork && on.running.workers?.patterns === null);
       const plan = budget.signal.aborted && !isSkipped ? budget.skip : planned;
@@ -126,7 +129,7 @@ async function runWaiting(
         : rankOf(one);
   const queue = new FaultyQueue(scenarios, rank, (turn) => hasNetworkFault(planFor(turn)));
   const faultFree = scenarios.filter((scenario) => !scenario.faulty);
-  const opening = watch?.bail ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
+  const opening = watch?.bail && !hasCap ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
   const background = faultFree.filter((scenario) => scenario.isBackground && !opening.includes(scenario));
   const others = faultFree.filter((scenario) => !scenario.isBackground && !opening.includes(scenario));
   // Scenarios that share replicas would together exceed a limit.
@@ -168,6 +171,10 @@ async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budg
   } catch (error) {
     if (budget.signal.aborted)
       return skip(stage, scenario, { reason: budget.skip.skip, kind: budget.skip.kind, isCutShort: true });
+    if (error instanceof Spent) {
+      const isLacking = error.kind !== "no-objects" || scenario.id === RACE;
+      return skip(stage, scenario, { reason: error.message, kind: error.kind, isCutShort: true, isLacking });
+    }
     if (error instanceof Failure && error.service?.at === "start") {
       stage.state.hasFailedRestart = true;
       throw failedRestart(error, scenario.id);

@@ -188,9 +188,10 @@ class Runner {
   }
 
   async #observe(): Promise<void> {
-    if (!this.#stage.groundTruth.exists) return;
+    if (!this.#stage.groundTruth.exists || this.#stage.groundTruth.list) return;
     const from = this.#stage.now();
     const books = await this.#stage.groundTruth.read();
+    if (books.partial !== undefined) return;
     this.#stage.journal.record({ type: "observed", at: this.#stage.now(), from, scenario: this.#scenario, books });
   }
 }

@@ -12,6 +12,7 @@ import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
 import { RequestHabits } from "./interleavings/request-habits.ts";
+import { meterOf } from "./remote/meter.ts";
 import { RuleWatch } from "./rules/rule-watch.ts";
 import { CallerSessions } from "./sending/caller-sessions.ts";
 import { Jobs } from "./sending/jobs.ts";
@@ -149,6 +150,7 @@ function sourcesOf({
   return {
     file: target.file,
     urls: running.urls,
+    send: meterOf(target)?.read,
     directory,
     databases: running.databases,
     names: running.names,

@@ -12,6 +12,7 @@ import { hasTimedOut } from "../../report/advice/attempts.ts";
 import type { Finding } from "../../report/advice/finding.ts";
 import { nextToMinimise } from "../../report/failures/causes.ts";
 import type { Progress } from "../../runner/progress.ts";
+import { recordSpending } from "../../runner/remote/created.ts";
 import type { Stages } from "../../runner/running-order.ts";
 import { firstRecipes } from "./first-recipes.ts";
 import { addRecipeLines } from "./recipe-lines.ts";
@@ -46,6 +47,15 @@ export function minimisesByDefault(): boolean {
 }
 
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
+  const [first] = minimising.stages;
+  // The scenarios have used up a cap, and a list is too slow to read after each trial.
+  if (first.target.remote?.objectsMax !== undefined || first.groundTruth.list) return judgement;
+  const minimised = await withRecipes(judgement, minimising);
+  const spending = recordSpending(first);
+  return spending ? { ...minimised, history: { ...minimised.history, spending } } : minimised;
+}
+
+async function withRecipes(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;
   const [{ journal, now, signal, secrets }] = stages;
   await using trials = new Trials(judgement.history, journal);

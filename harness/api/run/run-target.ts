@@ -21,6 +21,7 @@ import { reportOf } from "../reports/run-report.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
 import { asShard, finishIdle } from "../shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "../shards/shard-plan.ts";
+import { announceBound } from "../target/announce-bound.ts";
 import { checkHosts } from "../target/hosts.ts";
 import { chosenScenarios } from "../target/journey-scenario.ts";
 import { partsWithScenarios, scenariosOfPart } from "../target/part-scenarios.ts";
@@ -177,6 +178,8 @@ async function runPart(
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
   if (shard && !scenarios.some(ownIn(part, work, choices)))
     return await finishIdle({ ...part, shard, seed: size.seed, directory }, observer);
+  if (part.target.remote?.isDirect)
+    announceBound(part.target, outlineOf(part.target, scenarios, size, ownIn(part, work, choices)));
   for (let bail = choices.bail ?? false; ; bail = false) {
     const finished = await runOnce({ ...part, directory }, work, { ...choices, bail }, observer);
     if (finished !== null) return finished;

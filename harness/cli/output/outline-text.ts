@@ -1,7 +1,9 @@
 /** The result of `run --dry-run`, for people and for programs. */
+
 import { grouped } from "../../core/grouped.ts";
 import { faultName } from "../../model/run/fault-name.ts";
 import type { Outline } from "../../runner/outline.ts";
+import { boundText } from "../../runner/remote/bound.ts";
 
 export function outlineText(outline: Outline, asJson: boolean): string {
   if (asJson) return `${JSON.stringify(outline, null, 2)}\n`;
@@ -11,6 +13,12 @@ export function outlineText(outline: Outline, asJson: boolean): string {
 requests   each recorded request that writes: repeated, duplicated, and raced with others
 faults     an error at each statement and call, a lost response, kills\n`;
   const total = Object.values(requests).reduce((sum, count) => sum + count, 0);
+  if (outline.bound)
+    return `${target}: ${boundText(outline.bound)}. Nothing was sent
+objects    a broken service may create one for each request that writes, and a correct one creates fewer. --max-objects sets the bound
+scenarios  ${outline.bound.writes < total ? "as many as the bound allows of: " : ""}${scenarios.join(", ")}
+faults     ${faultCounts(faults) || "none"}
+skipped    ${skipped.length} scenarios, most of which need a target file. --json has the reasons\n`;
   const lines = [
     `${target}: ${scenarios.length} of ${scenarios.length + skipped.length} scenarios, about ${total} requests. Nothing was sent`,
     `requests   ${counts(requests)}`,

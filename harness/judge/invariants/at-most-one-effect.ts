@@ -36,7 +36,7 @@ export const atMostOneEffect = {
 
   check(history: History) {
     const { effects } = history;
-    if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
+    if (!effects.known && !effects.absent && !effects.atLeast) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
     let [seen, checked] = [0, 0];
     let late: Inconclusive | undefined;
@@ -61,6 +61,7 @@ export const atMostOneEffect = {
       checked += 1;
       if (harms.includes("twice")) violations.push(perKey(history, group, executed, found));
     }
+    if (violations.length === 0 && !effects.known && effects.atLeast) return withoutGroundTruth(effects);
     const open = unclear ?? late;
     if (violations.length === 0 && open !== undefined) return open;
     return verdictOf(checked, violations, nothingRemembered(history, "no operation was sent"));

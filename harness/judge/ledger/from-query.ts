@@ -8,7 +8,11 @@ import { oncePerHistory } from "../evidence/once.ts";
 import { endpointOf, isSuccess } from "../evidence/responses/responses.ts";
 
 export function fromQuery(history: History, use: ReferenceUse): readonly Tally[] {
-  if (!history.effects.known) return [];
+  if (!history.effects.known) {
+    // A part of a list proves only what is too much. Responses may still show a duplicate that it lacks.
+    const least = history.effects.atLeast?.get(use.reference)?.length ?? 0;
+    return least > 1 ? [{ source: "query", site: "effects", least, most: Infinity, isProof: true, isMain: true }] : [];
+  }
   const effects = history.effects.value.get(use.reference) ?? [];
   const unstored = unstoredOf(history, use, effects);
   const count = {

@@ -24,6 +24,7 @@ import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
 import type { SkipKind } from "./skip-kind.ts";
+import type { Spending } from "./spending.ts";
 import type { Trace } from "./trace.ts";
 import type { TableReading } from "./writes.ts";
 
@@ -184,6 +185,8 @@ export interface GroundTruthReading {
   readonly quiet: boolean;
   /** Why the ground truth could not be read, or null. */
   readonly failure: string | null;
+  /** Why `effects` may lack rows. Then it proves duplicates, and no loss. */
+  readonly partial?: string;
   /** The key of the target file whose query has failed. */
   readonly failedSource?: "effects" | "records" | "totals";
 }
@@ -410,6 +413,8 @@ export type Event =
       readonly reading: RuleReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
+  /** The last one counts, also after the end of the run. */
+  | { readonly type: "spent"; readonly at: Micros; readonly spending: Spending }
   /** An event of a trial. Trials come after the end of the run, and have no part in its verdict. */
   | { readonly type: "trial"; readonly at: Micros; readonly event: Event }
   | { readonly type: "minimised"; readonly at: Micros; readonly result: Minimised }

@@ -18,6 +18,7 @@ import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
+import type { Spending } from "./spending.ts";
 import type { Trace } from "./trace.ts";
 import type { TableReading } from "./writes.ts";
 
@@ -97,7 +98,14 @@ export interface Observation {
  */
 export type GroundTruth<Value> =
   | { readonly known: true; readonly value: Value }
-  | { readonly known: false; readonly absent: boolean; readonly reason: string; readonly kind?: SkipKind };
+  | {
+      readonly known: false;
+      readonly absent: boolean;
+      readonly reason: string;
+      readonly kind?: SkipKind;
+      /** Only for effects: the part of a list that was read. */
+      readonly atLeast?: ReadonlyMap<string, readonly Effect[]>;
+    };
 
 /** One interleaving of the statements of two requests, as it was run. */
 export type RunInterleaving = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
@@ -220,6 +228,8 @@ export interface RunHistory {
   readonly tables?: ReadonlyMap<StageName, TableReading>;
   /** Set by `withFootprints`. */
   readonly watchedTables?: WatchedTables;
+  /** Only for a service that Idemproof did not start. */
+  readonly spending?: Spending;
   /** What minimised its failures. Left out if nothing did. */
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   readonly durationMs: number;

@@ -18,11 +18,11 @@ import {
 } from "./tolerances.ts";
 
 /** `Retry-After` as RFC 9110 section 10.2.3 gives it: seconds, or a date. */
-export function retryAfterMs(outcome: Outcome): number {
+export function retryAfterMs(outcome: Outcome, mostMs = RETRY_AFTER_MAX_MS): number {
   const header = outcome.kind === "responded" ? outcome.headers["retry-after"] : undefined;
   if (header === undefined) return RETRY_MS;
-  const ms = /^\d+$/.test(header) ? Number(header) * 1000 : timeOf(header) - Date.now();
-  return Math.min(Number.isFinite(ms) ? Math.max(ms, RETRY_MS) : RETRY_MS, RETRY_AFTER_MAX_MS);
+  const ms = /^\d+(\.\d+)?$/.test(header) ? Number(header) * 1000 : timeOf(header) - Date.now();
+  return Math.min(Number.isFinite(ms) ? Math.max(ms, RETRY_MS) : RETRY_MS, mostMs);
 }
 
 /** The oldest of the three forms of a date, `Sun Nov  6 08:49:37 1994`, has no time zone and means UTC (RFC 9110 section 5.6.7). */

@@ -7,6 +7,8 @@ export const SKIP_KINDS = [
   "no-calls",
   "only-failures",
   "no-time",
+  "no-objects",
+  "rate-limit",
   "quick",
   "no-comes-back",
   "one-worker",

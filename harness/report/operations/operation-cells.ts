@@ -4,7 +4,7 @@ import type { RunFacts } from "../../model/run/event.ts";
 import { type CellTrial, type ScoreCell, SITUATION_IDS, type SituationId } from "../../model/run/scorecard.ts";
 import type { Found } from "../failures/found.ts";
 import type { Report } from "../report.ts";
-import { lackIn, leftOutOf, provesNothing } from "./operation-gaps.ts";
+import { lackIn, leftOutOf, onlyResponses, provesNothing } from "./operation-gaps.ts";
 import { idOf, type OperationTrial } from "./operation-trials.ts";
 import { columnsOfScenario } from "./scenario-columns.ts";
 
@@ -58,6 +58,8 @@ function decided(
   const isEarned = trials.some((one) => one.isReached && excuseOf(one, report) === undefined);
   if (isAsked && trials.length > 0)
     return { state: report.verdict === "pass" ? "limit" : "undecided", reason: QUESTION_IS_OPEN };
+  if (!isEarned && trials.some(({ isThrottled }) => isThrottled))
+    return { state: "limit", reason: "not tested: a rate limit refused its requests → raise the limit of the service" };
   if (!isEarned) {
     const { kind, reason } = lackIn(column, report, run);
     return { state: kind === "impossible" ? kind : "limit", reason };
@@ -67,7 +69,9 @@ function decided(
     return { state: "limit", reason: "some keys had no final response when their clients stopped" };
   return {
     state: "pass",
-    reason: has("advice") ? "no harm, but not as the contract recommends" : leftOutOf(column, report),
+    reason: has("advice")
+      ? "no harm, but not as the contract recommends"
+      : (onlyResponses(report) ?? leftOutOf(column, report)),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Why a column of an operation lacks trials, and the flag or the line of the target file that adds them. */
 
+import { shellWord } from "../../core/shell-word.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
@@ -34,6 +35,13 @@ export function leftOutOf(column: SituationId, report: Report): string | undefin
   return gap?.fix && gap.rank >= RANKS.likely ? `not tested: ${wordsFor(gap, report)}` : undefined;
 }
 
+/** What each tick of a run with `--url` leaves out if no list counts the effects. */
+export function onlyResponses({ recipe, books }: Report): string | undefined {
+  if (recipe?.source.kind !== "direct" || books.effects) return undefined;
+  const path = recipe.source.request.replace(/^\S+ |\?.*/gs, "");
+  return `only responses were judged, which can hide a duplicate → name the list: --effects ${shellWord(`GET ${path}`)}`;
+}
+
 /** For a cell in which no trial was reached. */
 export function lackIn(column: SituationId, report: Report, run: RunFacts | null): Lack {
   if (run?.isRelated && OF_KEYS.includes(column))
@@ -54,7 +62,8 @@ function whyUntested(column: SituationId, report: Report, run: RunFacts | null):
   if (run?.isRelated) return "its group had no such trial → a journey has more kinds of trials";
   const all = scenariosIn(column, report);
   const skipped = all.filter(provesNothing);
-  const [plainest] = all;
+  const unaffordable = all.filter(({ skipKind }) => skipKind === "no-objects");
+  const [plainest] = [...unaffordable, ...all];
   if (plainest === undefined) return "the other scenarios → run without --only and --except";
   if (!provesNothing(plainest))
     return column === "payload"
@@ -62,7 +71,8 @@ function whyUntested(column: SituationId, report: Report, run: RunFacts | null):
       : "its scenarios used another operation → put this one first in the target file";
   if (plainest.skipKind === "not-promised") return "the contract promises nothing here → name another contract";
   const ranked = gapsAmong(skipped, report);
-  const needsStart = ["errors", "crash", "lease"].includes(column) && ranked[0]?.rank === RANKS.blind;
+  const needsStart =
+    unaffordable.length === 0 && ["errors", "crash", "lease"].includes(column) && ranked[0]?.rank === RANKS.blind;
   const gap = (needsStart ? undefined : gapsAmong([plainest], report)[0]) ?? ranked[0];
   return gap ? wordsFor(gap, report) : (plainest.reasons[0] ?? `${plainest.id} was skipped`);
 }

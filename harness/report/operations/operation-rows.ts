@@ -119,7 +119,7 @@ function repeatIn(history: History, attempts: readonly Recorded[]): Repeat | und
   const { status, body } = again.outcome;
   const mayBeNew =
     /retention|signature|expir/.test(history.scenario.id) || (first.attempt.key === null && !history.related);
-  if (!isPlain || mayBeNew || status >= 500) return undefined;
+  if (!isPlain || mayBeNew || status >= 500 || status === 429) return undefined;
   return {
     status,
     repeat: status >= 400 ? "refused" : sameBody(first.outcome.body, body) ? "same-response" : "other-response",

@@ -1,6 +1,7 @@
 /** What one judged scenario shows about each operation of the target file, in each column of the scorecard. */
 
 import { grouped } from "../../core/grouped.ts";
+import { throttledOperations } from "../../judge/rate-limit.ts";
 import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import { groupObstacles } from "../../judge/trials/related/related-footprints.ts";
 import type { History, OperationRecord } from "../../model/run/history.ts";
@@ -23,6 +24,8 @@ interface Placed {
 
 export interface OperationTrial extends Placed {
   readonly endpoint: string;
+  /** A rate limit kept some of its requests from their situation. */
+  readonly isThrottled: boolean;
   readonly scenario: ScenarioVerdict;
   readonly found: readonly Found[];
   /** Why it is not decided. */
@@ -41,9 +44,11 @@ export function trialsOf(scenario: ScenarioVerdict, violations: readonly Found[]
     violations.flatMap((found) => found.violation.attempts.map((id) => ({ id, found }))),
     ({ id }) => id,
   );
+  const throttled = throttledOperations(history);
   const placesOf = placer(history);
   const all = history.operations.flatMap((operation) => {
     const places = placesOf(operation);
+    const isThrottled = throttled.has(operation);
     return [...new Set(operation.kinds.map(({ endpoint }) => endpoint))].flatMap((endpoint) => {
       const own = blamed.size === 0 ? [] : operation.attempts.filter(({ attempt }) => attempt.endpoint === endpoint);
       const found = own.flatMap(({ attempt }) => blamed.get(attempt.id) ?? []).map((one) => one.found);
@@ -52,7 +57,8 @@ export function trialsOf(scenario: ScenarioVerdict, violations: readonly Found[]
         ...place,
         endpoint,
         found,
-        isReached: place.isReached && !isBystander(endpoint, place),
+        isThrottled,
+        isReached: place.isReached && !isThrottled && !isBystander(endpoint, place),
       }));
     });
   });

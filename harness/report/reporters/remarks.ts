@@ -7,6 +7,7 @@ import { firstOperationRemarks } from "../remarks/first-operation.ts";
 import { interleavingRemarks } from "../remarks/interleaving-remarks.ts";
 import { loadRemarks } from "../remarks/load-remarks.ts";
 import { repeatRemarks } from "../remarks/repeat-remarks.ts";
+import { spendingRemarks } from "../remarks/spending-remarks.ts";
 import { omittedIn } from "../remarks/uncalled.ts";
 import type { Report } from "../report.ts";
 import { fewNames } from "./few-names.ts";
@@ -30,6 +31,7 @@ export interface Remark {
 
 const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[] = [
   // A pass has few lines. Return one remark for the whole run, not one for each scenario.
+  spendingRemarks,
   searchRemarks,
   repeatRemarks,
   loadRemarks,

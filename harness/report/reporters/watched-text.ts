@@ -41,6 +41,8 @@ function candidatesIn({ verdict, watched, weakEvidence }: Report): readonly stri
 
 function placesIn(report: Report, isShort = false): readonly string[] {
   if (report.starts !== undefined) return report.books.effects ? ["the effects in the mock API"] : [];
+  const { source } = report.recipe ?? {};
+  if (source?.kind === "direct" && source.effects && report.books.effects) return [`the list ${source.effects}`];
   const groups = report.watched?.groups ?? [];
   const reads = groups.filter(({ hasRead }) => hasRead).map(({ name }) => `the read request of ${name}`);
   const sources = sourcesOf(report);

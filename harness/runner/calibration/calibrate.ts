@@ -1,7 +1,7 @@
 /**
  * The first requests of a run or a load, in order. Each phase returns what it has learned, and later phases build on it:
  *
- * 1. the form of the key,
+ * 1. the form of the key, and what the flags of `--url` leave out,
  * 2. how the ground truth shows a `setup`,
  * 3. whether plain requests work, and what they add,
  * 4. the calls to dependencies,
@@ -24,6 +24,9 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import { patternsText } from "../../model/target/contract.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { RunSize } from "../plan-context.ts";
+import { learnRequest } from "../remote/learn-request.ts";
+import { openList } from "../remote/open-list.ts";
+import { sizeWithin } from "../remote/within-cap.ts";
 import type { Stages } from "../running-order.ts";
 import type { RowRules } from "../sending/setup-rows.ts";
 import type { Stage } from "../stage.ts";
@@ -104,10 +107,10 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   await greet(given, (run && "upAt" in run && run.upAt) || performance.now());
   // Related messages have one environment.
   if (given.target.isRelated) return forGroups([given], run);
-  const { contract, notes: ofKey } = await keyFormOf(given);
-  const { first, rules, notes } = await withSetups({ ...given, target: { ...given.target, contract } });
+  const { stage, notes: ofRequest } = await withLearnedRequest(given, run !== undefined && "scenarios" in run);
+  const { first, rules, notes } = await withSetups(stage);
   const plain = await checkPlainRequests(first);
-  const found = { ...plain, notes: [...ofKey, ...notes, ...plain.notes, ...webhookNotes(first)] };
+  const found = { ...plain, notes: [...ofRequest, ...notes, ...plain.notes, ...webhookNotes(first)] };
   const { failing = [] } = plain;
   if (failing.length > 0 && (run === undefined || "isShared" in run)) throw onlyForRun(first.target, failing);
   if (run === undefined)
@@ -144,6 +147,17 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
     await close();
     throw error;
   }
+}
+
+/** The first phase. It finds the form of the key, and with `--url` the outcome and the rows of `--effects`. */
+export async function withLearnedRequest(
+  given: Stage,
+  isRun = false,
+): Promise<{ stage: Stage; notes: readonly string[] }> {
+  const list = await openList(given);
+  const { contract, notes } = await keyFormOf(given);
+  const lesson = await learnRequest({ ...given, target: { ...given.target, contract } }, list, isRun);
+  return { stage: withTarget(given, lesson.target), notes: [...notes, ...lesson.notes] };
 }
 
 function withStillProcessing(found: Found & Fitted): Found & Fitted {
@@ -241,11 +255,23 @@ async function fitTo(first: Stage, run: PlannedRun, found: Found, join: () => Pr
 
 async function fitOf(stage: Stage, { size, fitsExcept }: PlannedRun, { bestMs }: Found): Promise<Fit | null> {
   if (fitsExcept === undefined) return null;
-  const speed = await measureSpeed(stage, bestMs, size.inFlightMax);
   const { target } = stage;
+  const { remote = {} } = target;
+  // The cap decides the size, so no object is spent on a measurement.
+  const speed =
+    remote.objectsMax === undefined
+      ? await measureSpeed(stage, bestMs, size.inFlightMax)
+      : { latencyMs: Math.max(...Object.values(bestMs)), costMs: 0, setupMs: 0, slowdown: 1 };
   const sizing = sizingOf(speed, { declared: target.file.size, last: await lastSizeOf(target) });
-  if (sizing.by === "measurement") await keepSize(target, sizing.name);
-  return { speed, sizing, ...fittedLoad(speed, sizing.name, size, fitsExcept) };
+  if (sizing.by === "measurement" && remote.objectsMax === undefined) await keepSize(target, sizing.name);
+  const fitted = fittedLoad(speed, sizing.name, size, fitsExcept);
+  return {
+    speed,
+    // The advice for a size near a limit is a line of a target file.
+    sizing: remote.isDirect ? { ...sizing, isNearLimit: false } : sizing,
+    timeoutMs: fitted.timeoutMs,
+    size: { ...fitted.size, ...sizeWithin(remote, { ...size, ...fitted.size }, fitsExcept) },
+  };
 }
 
 function changed([first, ...others]: Stages, changeOf: (stage: Stage) => Partial<Stage>): Stages {

@@ -21,6 +21,8 @@ export async function checkFurtherOperations(stage: Stage, builder: AttemptBuild
   const { name, operations, callers, deliveries } = stage.target.file;
   const operation = operations[endpoint];
   if (deliveries !== undefined || operation?.setup !== undefined || operation?.scheduled) return;
+  // The scenarios need the objects more.
+  if (stage.target.remote?.objectsMax !== undefined) return;
   // The file says that operations share this resource, as refunds share a payment. The scenarios report a 5xx for it.
   const steps = Object.values(callers).flatMap(({ setup = {} }) => Object.keys(setup));
   const isShared = namesIn(operation?.request.path ?? "").some((one) => steps.includes(one));

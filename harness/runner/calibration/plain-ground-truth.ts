@@ -1,7 +1,10 @@
 /** Checks that the ground truth shows a plain request: its effect, and the record of its key. */
+
 import { Failure } from "../../core/fail.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import { LAG_MS_MAX } from "../../probes/list/paged-list.ts";
+import { onList } from "../remote/open-list.ts";
 import type { Stage } from "../stage.ts";
 import { readUntil } from "./plain-request.ts";
 import { unreadableText } from "./unreadable.ts";
@@ -15,17 +18,23 @@ export async function checkEffect(stage: Stage, endpoint: string, reference: str
   if (effects === undefined) return null;
   const isThere = (groundTruth: GroundTruthReading): boolean =>
     groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
+  const { list } = stage.groundTruth;
+  // The first object shows where the list grows, and how long it lags. `--effects` has shown that before.
+  if (list && list.firstRow === undefined && !stage.target.file.operations[endpoint]?.setup)
+    await onList(stage, () => list.locate((row) => JSON.stringify(row).includes(reference), stage.signal));
   const first = await stage.groundTruth.read();
-  const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
+  const awaited = isThere(first) ? first : await readUntil(stage, isThere, list ? LAG_MS_MAX : EFFECT_WITHIN_MS);
+  const last = list && !isThere(awaited) ? await stage.groundTruth.read(undefined, "whole") : awaited;
   if (isThere(last)) {
     stage.groundTruth.remember(reference);
-    if (last !== first) stage.groundTruth.expectLate();
+    if (last !== first && !list) stage.groundTruth.expectLate();
     return last.effects?.find(({ operation }) => operation === reference) ?? null;
   }
+  if (last.partial !== undefined) throw new Failure("not-ready", `${name}: ${last.partial}`);
   throw new Failure(
     "not-ready",
     last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms \`effects\` returned no row whose \`operation\` is its marker ${reference}: either the query reads the wrong table or column, or the service lost the write${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
+      ? `${name}: ${endpoint} was acknowledged, and within ${list ? LAG_MS_MAX : EFFECT_WITHIN_MS} ms \`effects\` returned no row whose \`operation\` is its marker ${reference}: either the query reads the wrong table or column, or the service lost the write${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
       : unreadableText(stage.target, last),
   );
 }

@@ -10,6 +10,9 @@ import { hasSuccessStatus } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 
 const BETWEEN_READINGS_MS = 50;
+const BETWEEN_LIST_READINGS_MS = 500;
+/** This reading of a list also looks for pages that it does not announce. */
+const GUESSING_TURN = 3;
 /** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
 const RESPONSE_WITHIN_MS = 10_000;
 
@@ -60,10 +63,15 @@ export async function readUntil(
   isThere: (groundTruth: GroundTruthReading) => boolean,
   withinMs: number,
 ): Promise<GroundTruthReading> {
-  const end = performance.now() + withinMs;
-  for (;;) {
-    const groundTruth = await stage.groundTruth.read();
+  const { list, lagMs } = stage.groundTruth;
+  const end = performance.now() + withinMs + 2 * lagMs;
+  if (lagMs > 0) await sleep(lagMs, undefined, { signal: stage.signal });
+  for (let turn = 0; ; turn += 1) {
+    const groundTruth = await stage.groundTruth.read(
+      undefined,
+      list && turn === GUESSING_TURN ? "unannounced" : "announced",
+    );
     if (isThere(groundTruth) || performance.now() > end) return groundTruth;
-    await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
+    await sleep(list ? BETWEEN_LIST_READINGS_MS : BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
   }
 }

@@ -35,8 +35,11 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
   if (outcome.kind === "responded") {
     const { deliveries, start } = stage.target.file;
     const mayLackHeader = start === undefined && [401, 403].includes(outcome.status);
-    if (deliveries === undefined)
-      return `check \`request\`, \`success\`, and \`callers\` in the target file${mayLackHeader ? ", or add --header 'authorization: …' to --url" : ""}`;
+    if (stage.target.remote?.isDirect)
+      return mayLackHeader
+        ? "check the credentials, or add --header 'authorization: …'"
+        : "check --request, --body, and --success";
+    if (deliveries === undefined) return "check `request`, `success`, and `callers` in the target file";
     if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
     const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
     return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;

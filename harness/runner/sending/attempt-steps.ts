@@ -1,4 +1,5 @@
 /** The steps of a scenario that send attempts. They decide which attempts are due, and when one is sent again. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../../burst/receipt.ts";
 import { hasLongLease, isRetryInTime } from "../../model/run/retry-policy.ts";
@@ -7,8 +8,10 @@ import { RETRY_MS } from "../../model/run/tolerances.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { wavesOf } from "../../plan/sizes.ts";
+import { withinLimit } from "../../plan/within-limit.ts";
 import type { FaultRunner, ScenarioParts } from "../faults/fault-runner.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
+import { meterOf, Spent } from "../remote/meter.ts";
 import type { Stage } from "../stage.ts";
 import type { AttemptBuilder, BuiltAttempt } from "./attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./message-record.ts";
@@ -30,6 +33,7 @@ export class AttemptSteps {
   readonly #sender: Sender;
   readonly #faults: FaultRunner;
   #started: Promise<unknown>[] = [];
+  #spent: Spent | undefined;
 
   constructor(parts: ScenarioParts, faults: FaultRunner) {
     this.#stage = parts.stage;
@@ -69,8 +73,18 @@ export class AttemptSteps {
     await Promise.all(started);
   }
 
-  /** A burst proves something only if its requests overlapped. If they did not, it runs again under fresh names. */
+  /** A rate limit may have shown itself since the plan was made. */
   async burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
+    const parts = withinLimit([step], this.#burstMax());
+    for (const part of parts) if (part.do === "burst") await this.#burst(part);
+  }
+
+  #burstMax(): number {
+    return meterOf(this.#stage.target)?.pace.burstMax ?? Infinity;
+  }
+
+  /** A burst proves something only if its requests overlapped. If they did not, it runs again under fresh names. */
+  async #burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
     const { barrier, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
     if (meetsHolders && step.attempts.every((plan) => this.#hasResponse(plan))) this.#faults.recordLate();
@@ -96,7 +110,9 @@ export class AttemptSteps {
   }
 
   async persist(step: Extract<Step, { do: "persist" }>): Promise<void> {
-    await Promise.all(this.#chosen(step).map((plan) => this.#persist(plan)));
+    for (const wave of wavesOf(this.#chosen(step), this.#burstMax()))
+      await Promise.all(wave.map((plan) => this.#persist(plan)));
+    if (this.#spent) throw this.#spent;
   }
 
   /** The clients of these operations of earlier tries retry until they have a final response. */
@@ -184,12 +200,20 @@ export class AttemptSteps {
       signal,
       send: async () => {
         const built = build();
-        const [tried] = built === null ? [] : await this.#sender.send([built], "none");
+        const [tried] =
+          built === null ? [] : await this.#sender.send([built], "none").catch((error) => this.#stopClient(error));
         return built === null || tried === undefined ? null : { ...tried, attempt: built.attempt };
       },
     };
     if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return background.ask(operation, client);
     return background.waitFor(operation, client);
+  }
+
+  /** A client may outlive its scenario, so the end of its allowance or of its wait must not end the run. */
+  #stopClient(error: unknown): readonly never[] {
+    if (error instanceof Spent) this.#spent = error;
+    else if (!this.#stage.signal.aborted) throw error;
+    return [];
   }
 
   /** `join` throws its error. Until then the error must not end the process. */

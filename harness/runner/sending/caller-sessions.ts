@@ -12,6 +12,7 @@ import type { Values } from "../../model/target/payload-format.ts";
 import type { Setup } from "../../model/target/setup.ts";
 import type { Target } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
+import { meterOf } from "../remote/meter.ts";
 import { CallerLogin } from "./caller-login.ts";
 import { type AskOptions, setupFailure } from "./caller-request.ts";
 import type { Cookies } from "./cookies.ts";
@@ -95,7 +96,10 @@ export class CallerSessions {
       commands: this.#options.running?.commands,
       given: { ...this.valuesOf(caller), ...given },
       callerHeaders: () => this.headersOf(caller),
-      senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
+      senderFor: (headers) =>
+        this.loginOf(caller)?.isIn(headers)
+          ? this.send.bind(this, caller)
+          : (meterOf(this.#options.target)?.read ?? null),
       andThen: (send, cookies) => {
         if (follower !== undefined) return follower.afterStep(send, { marker: reference ?? null, caller, cookies });
         if (events === undefined || how.place.startsWith("related")) return send;
@@ -174,11 +178,17 @@ export class CallerSessions {
     return login !== undefined && (!login.isIn(refused.headers) || login.renew(url));
   }
 
-  /** Sends one request of the caller, and after a 401 again with a new token. */
-  async send(caller: string, url: URL, request: HttpRequest, options: SendOptions): Promise<Outcome> {
+  /** Sends one request of the caller, and after a 401 again with a new token. By default it keeps to the rate limit. */
+  async send(
+    caller: string,
+    url: URL,
+    request: HttpRequest,
+    options: SendOptions,
+    once = meterOf(this.#options.target)?.read ?? sendOnce,
+  ): Promise<Outcome> {
     for (let renewals = 0; ; renewals += 1) {
       const sent = this.withToken(caller, request);
-      const outcome = await sendOnce(url, sent, options);
+      const outcome = await once(url, sent, options);
       if (!refusesToken(outcome) || renewals === RENEWALS_MAX) return outcome;
       if (!(await this.renewAfter(caller, sent, url))) return outcome;
     }

@@ -1,19 +1,25 @@
 /** Sends one attempt that belongs to no scenario: as a request to its replica, or as a message through the broker. */
 
 import type { BurstRequest } from "../../burst/burst.ts";
-import { outcomeOf } from "../../burst/send-once.ts";
+import { outcomeOf, sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
+import { meterOf } from "../remote/meter.ts";
+import { meteredAttempt } from "../remote/metered-burst.ts";
 import type { Stage } from "../stage.ts";
+import type { StageParts } from "../stage-parts.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { expectCalls } from "./call-owners.ts";
 
 type Sender = Pick<Stage, "running" | "target" | "signal" | "timeoutMs" | "sessions">;
 
-export async function sendAttempt(sender: Sender, built: BuiltAttempt): Promise<Outcome> {
+export async function sendAttempt(sender: StageParts, built: BuiltAttempt): Promise<Outcome> {
   const land = expectCalls(sender, built);
   const { follower } = sender.sessions;
-  const outcome = await (follower?.around(built, () => send(sender, built)) ?? send(sender, built));
+  const meter = meterOf(sender.target);
+  const once = () => send(sender, built);
+  const paced = meter ? () => meteredAttempt(sender, meter, built.attempt, once) : once;
+  const outcome = await (follower?.around(built, paced) ?? paced());
   land?.(outcome);
   return outcome;
 }
@@ -31,7 +37,7 @@ function send(
   }
   const url = running.urls[attempt.replica];
   if (url === undefined) throw new Failure("usage", "the service has no URL");
-  return sessions.send(attempt.caller, url, request, { timeoutMs, signal });
+  return sessions.send(attempt.caller, url, request, { timeoutMs, signal }, sendOnce);
 }
 
 /** Where the attempt is sent, for error messages. */

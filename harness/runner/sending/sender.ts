@@ -9,6 +9,8 @@ import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
 import { contractOf } from "../../model/target/target.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
+import { meterOf } from "../remote/meter.ts";
+import { meteredBurst } from "../remote/metered-burst.ts";
 import type { Stage } from "../stage.ts";
 import { type BuiltAttempt, signedNow } from "./attempt-builder.ts";
 import { expectCalls } from "./call-owners.ts";
@@ -69,7 +71,16 @@ export class Sender {
 
   async #sendNow(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
     const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
-    const built = (waits ? await this.#whenReady(planned) : planned).map(signedNow);
+    const ready = waits ? await this.#whenReady(planned) : planned;
+    const meter = meterOf(this.#stage.target);
+    const burst = meter
+      ? await meteredBurst(
+          this.#stage,
+          meter,
+          ready.map(({ attempt }) => attempt),
+        )
+      : renewingBurst;
+    const built = ready.map(signedNow);
     const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;
     const from = now();
     const messages = built.map((one) =>
@@ -94,7 +105,7 @@ export class Sender {
       };
     });
     const landings = built.map((one) => expectCalls(this.#stage, one));
-    const completions = await renewingBurst(
+    const completions = await burst(
       sessions,
       built.map(({ attempt, request, abortAfterMs, abortSince, waitsUntilFired, isThroughLink, token }, index) => ({
         login: token === null ? null : attempt.caller,

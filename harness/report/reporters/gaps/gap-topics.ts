@@ -26,7 +26,7 @@ export const RANKS = {
 };
 
 /** The run left these out, and the target file cannot change that. */
-export const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "left-out", "bail"];
+export const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "no-objects", "rate-limit", "left-out", "bail"];
 
 interface GapTopic {
   readonly topic: string;
@@ -47,6 +47,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-effects": {
     topic: "effects in the database",
     fix: 'effects: { sql: "select <column> as operation from <table>", on: postgres }',
+    flag: "--effects 'GET <the list of the objects>'",
     rank: RANKS.blind,
     seen: ({ watched }) =>
       missesWrites({ watched })
@@ -78,6 +79,13 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   },
   bail: { topic: "scenarios after the first failure", fix: "run without --bail", rank: RANKS.leftOut },
   "no-time": { topic: "scenarios that had no time left", fix: "raise --budget", rank: RANKS.leftOut },
+  "no-objects": { topic: "scenarios that had no objects left", fix: "raise --max-objects", rank: RANKS.leftOut },
+  "rate-limit": {
+    topic: "a retry after a 429",
+    fix: "run without --rate-limit",
+    flag: "run without --rate-limit",
+    rank: RANKS.minor,
+  },
   quick: {
     topic: "the long scenarios",
     fix: "run without --quick",

@@ -34,7 +34,9 @@ export interface Gaps {
 }
 
 type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons" | "skipKind">;
-type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Evidence & Partial<Pick<Report, "ending">>;
+type Checks = Record<"scenarios" | "invariants", readonly Judged[]> &
+  Evidence &
+  Partial<Pick<Report, "ending" | "recipe">>;
 
 /** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
@@ -54,7 +56,15 @@ export function gapsOf(checks: Checks): Gaps {
   const topics = Object.entries(GAP_TOPICS)
     .flatMap(([kind, topic]) => (found.has(kind) ? topic : []))
     .map((topic) => ({ rank: RANKS.optional, ...topic, ...topic.seen?.(checks) }))
-    .map(({ topic, fix, flag, rank }) => ({ topic, flag, rank, fix: fixFor(fix, checks) }));
+    .map(({ topic, fix, flag, rank }) => {
+      const needsFile = fix !== undefined && checks.recipe?.source.kind === "direct" && rank !== RANKS.leftOut;
+      return {
+        topic,
+        flag,
+        rank,
+        fix: needsFile ? (flag ?? "a target file, from idemproof init") : fixFor(fix, checks),
+      };
+    });
   const unexercised = idle.filter(isOther).map(({ id }) => id);
   const nothing = `${counted(unexercised.length, "check")} could not run: ${fewNames(unexercised)}`;
   const ranked: readonly Gap[] = [

@@ -1,0 +1,16 @@
+/** Says what a run with `--url` may cost before its first request, and makes the meter hold it to that. */
+
+import { warn } from "../../core/warning.ts";
+import type { Target } from "../../model/target/target.ts";
+import type { Outline } from "../../runner/outline.ts";
+import { boundText } from "../../runner/remote/bound.ts";
+import { meterOf } from "../../runner/remote/meter.ts";
+
+export function announceBound(target: Target, { bound }: Outline): void {
+  const meter = meterOf(target);
+  if (meter === undefined || bound === undefined) return;
+  meter.bound = bound;
+  warn(
+    `this run costs ${boundText(bound)}${meter.remote.objectsMax === undefined ? ". For fewer: --max-objects 60" : ""}`,
+  );
+}

@@ -1,0 +1,17 @@
+/** What a run has sent to a service that Idemproof did not start, and what it has left there. */
+import { z } from "zod";
+
+export const spendingSchema = z.strictObject({
+  /** Requests of the operations, also the first ones, repeats after a 429, and those that minimise a failure. */
+  writes: z.int(),
+  /** All other requests, such as those for the pages of a list. */
+  reads: z.int(),
+  /** How many of both a rate limit refused. */
+  throttled: z.int(),
+  /** Only with `--url`: the ids of the created objects, as far as responses and the list showed them. */
+  created: z.array(z.string()).optional(),
+  /** An experiment showed that the service responds with 429 to a duplicate in flight. */
+  conflictsWith429: z.literal(true).optional(),
+});
+
+export type Spending = z.output<typeof spendingSchema>;

@@ -1,0 +1,51 @@
+/** The last reading of effects that come from the list of a running service. Each reading costs requests there. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { GroundTruthReading } from "../../model/run/event.ts";
+import type { Extent } from "../http.ts";
+import { LAG_MS_MAX, type PagedList } from "./paged-list.ts";
+
+const PAUSE_MS = 1_000;
+
+interface Reader {
+  readonly read: (extent: Extent) => Promise<GroundTruthReading>;
+  /** The markers of the acknowledged operations, in their order. */
+  readonly acknowledged: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+/** Waits until the list has all acknowledged objects, and has then stayed the same for as long as it lags. */
+export async function lastListReading(list: PagedList, reader: Reader): Promise<GroundTruthReading> {
+  const { read, acknowledged, signal } = reader;
+  const lacks = ({ effects }: GroundTruthReading, markers = acknowledged): boolean => {
+    const there = new Set(effects?.map(({ operation }) => operation));
+    return markers.some((marker) => !there.has(marker));
+  };
+  await sleep(list.lagMs, undefined, { signal });
+  let last = await read("unannounced");
+  const end = performance.now() + LAG_MS_MAX;
+  for (let [turn, isQuiet] = [1, false]; !isQuiet; turn += 1) {
+    await sleep(Math.max(turn * PAUSE_MS, list.lagMs), undefined, { signal });
+    const now = await read("announced");
+    const grows = countOf(now) > countOf(last);
+    if (countOf(now) >= countOf(last) || isWhole(now)) last = now;
+    const isOver = performance.now() > end;
+    if (isOver && grows) return { ...last, quiet: true, partial: "the list still got rows of this run at its end" };
+    isQuiet = !grows && (isOver || !lacks(last) || last.partial !== undefined);
+  }
+  if (!isWhole(last) || !lacks(last)) return { ...last, quiet: last.failure === null };
+  const whole = await read("whole");
+  // A list that never shows its end may be cut off, unless it has the newest object.
+  const mayBeCut = !list.walker.showsEnd && lacks(whole, acknowledged.slice(-1));
+  const cut = `${list.walker.source.line} lacks the newest objects, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
+  const partial = whole.failure ?? whole.partial ?? (mayBeCut ? cut : undefined);
+  return { ...(countOf(whole) > countOf(last) ? whole : last), quiet: true, ...(partial && { partial }) };
+}
+
+function countOf({ effects }: GroundTruthReading): number {
+  return effects?.length ?? -1;
+}
+
+function isWhole({ failure, partial }: GroundTruthReading): boolean {
+  return failure === null && partial === undefined;
+}

@@ -1,0 +1,126 @@
+/** Goes from one page of a list to the next, and finds the way by experiment. */
+
+import { parseJson, valueAt } from "../../core/json.ts";
+import { excerpt, type Responded } from "../../model/target/operation.ts";
+import { hasMore, nextLinkOf, type Page, pageOf } from "./page.ts";
+import { linkPager, type Pager, pagersFor } from "./pagers.ts";
+
+export interface ListSource {
+  /** For messages, such as `GET /orders`. */
+  readonly line: string;
+  readonly base: URL;
+  /** Sends the request with this path to the service, and to no other host. */
+  readonly get: (path: string) => Promise<Responded>;
+}
+
+/** Ends a list that never ends. */
+const PAGES_MAX = 2_000;
+/** New rows at the head of a list can push a whole page onto the next one. A further page without news ends the list. */
+const STALE_PAGES_MAX = 1;
+/** The responses to a page number beyond the last. */
+const BEYOND = [204, 404, 416];
+
+export class PageWalker {
+  readonly source: ListSource;
+  rowsAt: string | undefined;
+  idAt: string | undefined;
+  /** It has shown a second page, or has said that there is none. */
+  showsEnd = false;
+  #pager: Pager | undefined;
+  /** The last page for which no way was found. A list that announced no further page may get one later. */
+  #triedOn: Page | undefined;
+
+  constructor(source: ListSource, rowsAt?: string, idAt?: string) {
+    this.source = source;
+    this.rowsAt = rowsAt;
+    this.idAt = idAt;
+  }
+
+  /** Equal for a row that comes again on another page. */
+  readonly identityOf = (row: unknown): string => JSON.stringify(valueAt(row, this.idAt ?? "/id") ?? row);
+
+  async page(path: string): Promise<Page> {
+    return this.#pageIn(path, await this.source.get(path));
+  }
+
+  /** For a path that is a guess. */
+  async pageIfAny(path: string): Promise<Page | undefined> {
+    const response = await this.source.get(path);
+    return isPage(response) && parseJson(response.body.text) !== undefined ? this.#pageIn(path, response) : undefined;
+  }
+
+  /** This page and the later ones, each with its new rows. Throws where the list goes on and cannot be followed. */
+  async *from(first: Page, guesses = false): AsyncGenerator<Page, void> {
+    const seen = new Set<string>();
+    for (let [page, count, stale] = [first, 1, 0]; count <= PAGES_MAX; count += 1) {
+      const rows = seen.size === 0 ? page.rows : page.rows.filter((row) => !seen.has(this.identityOf(row)));
+      yield { ...page, rows };
+      stale = rows.length === 0 && page.rows.length > 0 ? stale + 1 : 0;
+      const next = stale > STALE_PAGES_MAX ? undefined : await this.nextOf(page, guesses);
+      const goesOn = hasMore(page) === true && page.rows.length > 0;
+      if (next === undefined && goesOn) throw new Error(this.#whyNoNext(page));
+      if (next === undefined || (next === page.path && !goesOn)) return;
+      for (const row of rows) seen.add(this.identityOf(row));
+      const response = await this.source.get(next);
+      if (!goesOn && BEYOND.includes(response.status)) return;
+      const before = page;
+      page = this.#pageIn(next, response);
+      if (before.rows.length + page.rows.length === 0) return;
+    }
+    throw new Error(`${this.source.line} has more than ${PAGES_MAX} pages: narrow it with a filter`);
+  }
+
+  /** `guesses`: it also looks for a next page if this one does not announce any. */
+  async nextOf(page: Page, guesses: boolean): Promise<string | undefined> {
+    const more = hasMore(page);
+    const byLink = linkPager(this.source.base);
+    if (byLink(page) !== undefined) this.#pager ??= byLink;
+    if ((more ?? guesses) && page.rows.length > 0) this.#pager ??= await this.#findPager(page);
+    this.showsEnd ||= more === false || this.#pager !== undefined;
+    return (more ?? page.rows.length > 0) ? this.#pager?.(page) : undefined;
+  }
+
+  async #findPager(page: Page): Promise<Pager | undefined> {
+    if (this.#triedOn && (this.#triedOn === page || hasMore(this.#triedOn))) return undefined;
+    const tried = new Set<string>();
+    for (const pager of pagersFor(page, this.idAt)) {
+      const path = pager(page);
+      if (path === undefined || tried.has(path)) continue;
+      tried.add(path);
+      const next = await this.pageIfAny(path);
+      // The control: a list that ignores the parameter may have got new rows meanwhile.
+      if (next && this.#follows(next, page) && this.#follows(next, await this.page(page.path))) return pager;
+    }
+    this.#triedOn = page;
+    return undefined;
+  }
+
+  #follows(next: Page, { rows }: Page): boolean {
+    const [before, after] = [rows.map(this.identityOf), next.rows.map(this.identityOf)];
+    const last = after.at(-1);
+    // A list that has only moved by new rows still begins with a row that the other page has near its top.
+    return last !== undefined && !before.includes(last) && !before.slice(0, 1).some((id) => after.includes(id));
+  }
+
+  #whyNoNext(page: Page): string {
+    const isElsewhere = nextLinkOf(page) !== undefined && linkPager(this.source.base)(page) === undefined;
+    const why = isElsewhere
+      ? "its next page is outside the URL of the service, where no credentials may go"
+      : "no link, cursor, page number, or offset led to its next page";
+    return `${this.source.line} has more rows, but ${why}: ask for a larger page, such as with ?limit=1000`;
+  }
+
+  #pageIn(path: string, response: Responded): Page {
+    const { line } = this.source;
+    const { status, body, headers } = response;
+    if (!isPage(response)) throw new Error(`${line} responded ${status} with ${excerpt(body.text)}, expected 200`);
+    const document = parseJson(body.text);
+    if (document === undefined)
+      throw new Error(`${line} responded with ${excerpt(body.text) || "an empty body"}, expected JSON`);
+    return pageOf(path, document, headers, this.rowsAt);
+  }
+}
+
+function isPage({ status }: Responded): boolean {
+  return status === 200 || status === 206;
+}

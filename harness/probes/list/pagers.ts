@@ -1,0 +1,109 @@
+/** The ways in which a list may be paged. Names only propose them: a way counts when it has returned further rows. */
+
+import { stepsOf, valueAt } from "../../core/json.ts";
+import { leavesOf } from "../../core/leaves.ts";
+import { ID_NAME, nextLinkOf, type Page, parametersOf, withParameter } from "./page.ts";
+
+/** The path of the page after this one. Undefined: it knows none. */
+export type Pager = (page: Page) => string | undefined;
+
+const CURSOR = /next|cursor|token|after|continu|marker|bookmark|last/i;
+const CURSOR_PARAMETERS = [
+  "cursor",
+  "after",
+  "page_token",
+  "pageToken",
+  "page",
+  "starting_after",
+  "start_cursor",
+  "offset",
+];
+const AFTER_ROW_PARAMETERS = ["after", "after_id", "since_id", "before", "before_id", "max_id", "cursor", "marker"];
+const PAGE_PARAMETERS = ["page_number", "pageNumber", "page[number]"];
+const OFFSET_PARAMETERS = ["skip", "start", "page[offset]"];
+const SIZE_PARAMETERS = ["limit", "per_page", "page_size", "pageSize", "size", "count"];
+const FACTS_MAX = 3;
+
+/** The next link, if it stays on the service. The request for it carries the credentials. */
+export function linkPager(base: URL): Pager {
+  const prefix = base.pathname.replace(/\/$/, "");
+  return (page) => {
+    const link = nextLinkOf(page);
+    const url = link === undefined ? null : URL.parse(link, `${base.origin}${prefix}${page.path}`);
+    const isOwn = url?.origin === base.origin && url.pathname.startsWith(`${prefix}/`);
+    return isOwn ? url.pathname.slice(prefix.length) + url.search : undefined;
+  };
+}
+
+/** The likeliest first. `idAt`: where a row has its id, if that is known. */
+export function pagersFor({ facts, rows }: Page, idAt: string | undefined): readonly Pager[] {
+  const cursors = facts
+    .filter(({ pointer, value }) => CURSOR.test(pointer) && Boolean(value) && value !== true)
+    .filter(({ pointer, value }) => !/prev|modified|auth|[cx]srf/i.test(pointer) && !String(value).includes("://"))
+    .slice(0, FACTS_MAX);
+  const numbers = facts.filter(({ value }) => value === 0 || value === 1).slice(0, FACTS_MAX);
+  const rowId = idAt ?? leavesOf(rows.at(-1)).find(({ pointer }) => ID_NAME.test(pointer))?.pointer ?? "/id";
+  const afterRow = (name: string): Pager => by(name, (page) => valueAt(page.rows.at(-1), rowId));
+  return [
+    queryOfLink,
+    ...cursors.flatMap(({ pointer }) =>
+      [...namesFor(pointer), ...CURSOR_PARAMETERS].map((name) =>
+        by(name, (page) => page.facts.find((one) => one.pointer === pointer)?.value),
+      ),
+    ),
+    ...numbers
+      .map(({ pointer }) => nameOf(pointer))
+      .flatMap((name) => (/page/i.test(name) ? numbered(name) : offset(name))),
+    afterRow("starting_after"),
+    ...numbered("page"),
+    offset("offset"),
+    ...AFTER_ROW_PARAMETERS.map(afterRow),
+    ...OFFSET_PARAMETERS.map(offset),
+    ...PAGE_PARAMETERS.flatMap(numbered),
+  ];
+}
+
+/** The parameters that may set the size of a page. None if the path sets it. */
+export function sizeParametersFor({ path, facts, rows }: Page, next: string): readonly string[] {
+  const shown = [
+    ...parametersOf(next),
+    ...facts.map(({ pointer, value }) => [nameOf(pointer), String(value)] as const),
+  ];
+  const named = shown.flatMap(([name, value]) =>
+    value === String(rows.length) && /size|limit|per|max/i.test(name) ? name : [],
+  );
+  const names = [...new Set([...named, ...SIZE_PARAMETERS])];
+  return names.some((name) => parametersOf(path).has(name)) ? [] : names;
+}
+
+/** Behind a proxy, a service may write another host into its links. Their query may work on the own path. */
+const queryOfLink: Pager = (page) => {
+  const query = URL.parse(nextLinkOf(page) ?? "")?.search;
+  return query ? page.path.replace(/\?.*/s, "") + query : undefined;
+};
+
+function by(name: string, valueIn: (page: Page) => unknown): Pager {
+  return (page) => {
+    const value = valueIn(page) ?? "";
+    return value === "" ? undefined : withParameter(page.path, name, value);
+  };
+}
+
+/** Counting from 0 comes first, because counting from 1 would also work on such a list, and skip a page. */
+function numbered(name: string): readonly Pager[] {
+  return [0, 1].map((first) => by(name, ({ path }) => Number(parametersOf(path).get(name) ?? first) + 1));
+}
+
+function offset(name: string): Pager {
+  return by(name, ({ path, rows }) => Number(parametersOf(path).get(name)) + rows.length);
+}
+
+function nameOf(pointer: string): string {
+  return stepsOf(pointer).at(-1) ?? "";
+}
+
+/** `page_token` and `next_page_token` for the latter. */
+function namesFor(pointer: string): readonly string[] {
+  const name = nameOf(pointer).replace(/^x-/, "");
+  return [name.replace(/^next[_-]?(.)/, (_, first: string) => first.toLowerCase()), name];
+}

@@ -1,0 +1,43 @@
+/** Saves requests on a long list: larger pages, and a jump to its end. */
+
+import { type Page, parametersOf, withParameter } from "./page.ts";
+import type { PageWalker } from "./page-walker.ts";
+import { sizeParametersFor } from "./pagers.ts";
+
+/** Most services allow this size. */
+const PAGE_ROWS = 100;
+/** The jump ends this many pages before the end, or fewer. */
+const NEAR_PAGES = 3;
+const JUMP_PAGES_MAX = 1_000_000;
+
+/** The first page with more rows, or else as it is. `next`: the path of the second. */
+export async function widened(walker: PageWalker, first: Page, next: string): Promise<Page> {
+  for (const name of first.rows.length < PAGE_ROWS ? sizeParametersFor(first, next) : []) {
+    const wide = await walker.pageIfAny(withParameter(first.path, name, PAGE_ROWS));
+    if (wide && wide.rows.length > first.rows.length) return wide;
+  }
+  return first;
+}
+
+/** The path of a page near the end, by bisection, if a number counts the pages or rows. Otherwise `second`. */
+export async function nearEnd(walker: PageWalker, second: string): Promise<string> {
+  const page = await walker.pageIfAny(second);
+  const third = page && (await walker.nextOf(page, false));
+  const [[name, value] = [], other] = [...parametersOf(third ?? "")].filter(
+    ([one, text]) => parametersOf(second).get(one) !== text,
+  );
+  const start = Number(parametersOf(second).get(name ?? ""));
+  const step = Number(value) - start;
+  if (name === undefined || other !== undefined || !Number.isSafeInteger(step) || step < 1) return second;
+  const pathAt = (pages: number): string => withParameter(second, name, start + pages * step);
+  const firstRowAt = async (pages: number) => (await walker.pageIfAny(pathAt(pages)))?.rows.map(walker.identityOf)[0];
+  // Some services return their last page for any larger number.
+  const beyond = await firstRowAt(JUMP_PAGES_MAX);
+  let [low, high] = [0, JUMP_PAGES_MAX];
+  while (high - low > NEAR_PAGES) {
+    const middle = Math.min(4 * low + NEAR_PAGES, Math.floor((low + high) / 2));
+    if ([undefined, beyond].includes(await firstRowAt(middle))) high = middle;
+    else low = middle;
+  }
+  return pathAt(low);
+}

@@ -1,0 +1,24 @@
+/** What a run has sent to a service that Idemproof did not start, and what it has left there. */
+import { counted } from "../../core/counted.ts";
+import type { Report } from "../report.ts";
+
+type Remark = { readonly kind: "coverage" | "partial" | "detail"; readonly text: string };
+
+export function spendingRemarks({ spent, scenarios }: Report): readonly Remark[] {
+  if (spent === undefined) return [];
+  const { writes, reads, throttled, created, conflictsWith429 } = spent;
+  const leftOut = scenarios.filter(({ skipKind }) => skipKind === "no-objects").length;
+  const parts = [
+    `sent ${counted(writes + reads, "request")}${throttled > 0 ? `, ${throttled} of them throttled` : ""}`,
+    ...(created?.length ? [`created ${counted(created.length, "object")}, whose ids are in the report`] : []),
+    ...(leftOut > 0 ? [`--max-objects left out ${counted(leftOut, "scenario")}`] : []),
+  ];
+  const remarks: Remark[] = created || throttled > 0 ? [{ kind: "coverage", text: parts.join("; ") }] : [];
+  if (conflictsWith429)
+    remarks.push({
+      kind: "coverage",
+      text: "a duplicate in flight gets 429. Two different keys at once do not, so that is no rate limit",
+    });
+  if (created?.length) remarks.push({ kind: "detail", text: `created: ${created.join(", ")}` });
+  return remarks;
+}

@@ -1,0 +1,20 @@
+/** The most requests that a run with `--url` sends. It is known before the first one, and the meter enforces it. */
+
+import type { Remote } from "../../model/target/remote.ts";
+import type { Bound } from "./meter.ts";
+
+/** For the first requests, and for clients that retry, repeated bursts, and the trials that minimise a failure. */
+const RESERVE = { factor: 1.5, requests: 300 };
+/** For the search of the end of a long list. Each object may add a part of a page to each reading. */
+const PAGES = { least: 400, perObject: 0.5 };
+
+/** `planned`: the requests in the plans of the scenarios. */
+export function boundOf({ objectsMax, list }: Remote, planned: number): Bound {
+  const writes = objectsMax ?? 100 * Math.ceil((RESERVE.factor * planned + RESERVE.requests) / 100);
+  return { writes, reads: list === undefined ? 0 : PAGES.least + Math.ceil(PAGES.perObject * writes) };
+}
+
+export function boundText({ writes, reads }: Bound): string {
+  const parts = reads === 0 ? "" : ` (${writes} that write, ${reads} that read the list)`;
+  return `at most ${writes + reads} requests${parts}, and at most ${writes} new objects`;
+}

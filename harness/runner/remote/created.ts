@@ -1,0 +1,76 @@
+/** The ids of the objects that a run has created at a service that Idemproof did not start. */
+
+import { parseJson, valueAt } from "../../core/json.ts";
+import { leavesOf } from "../../core/leaves.ts";
+import { onceFor } from "../../core/once-for.ts";
+import type { Spending } from "../../model/run/spending.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import { isSecretName, redacted } from "../../model/target/secrets.ts";
+import { ID_NAME } from "../../probes/list/page.ts";
+import { textOf } from "../../probes/probe-rows.ts";
+import type { StageParts } from "../stage-parts.ts";
+import { type Meter, meterOf, type Write } from "./meter.ts";
+import { throttlingOf } from "./throttling.ts";
+
+type Answered = Pick<Write, "attempt" | "outcome">;
+
+/** A date, or the seconds or a part of them since 1970. */
+const TIME = /^\d{4}-\d\d-\d\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
+/** A value without the name of an id must be this long, so that it cannot be equal to another one by chance. */
+export const ID_CHARACTERS_MIN = 8;
+
+/** What the list has shown: where `shownBy` has the id, and the ids of the rows of this run. */
+export const listedOf = onceFor((_: Meter): { idAt?: string; readonly ids: Set<string> } => ({ ids: new Set() }));
+
+/** The places of a success that may name its object. */
+function shownBy(outcome: Outcome | undefined): unknown {
+  if (outcome?.kind !== "responded" || outcome.status >= 400) return undefined;
+  const id = outcome.headers["location"]
+    ?.replace(/\/?(\?.*)?$/s, "")
+    .split("/")
+    .at(-1);
+  return { body: parseJson(outcome.body.text), headers: { location: { id } } };
+}
+
+/** Empty: the response has none. */
+export function idIn({ outcome }: Answered, pointer: string): string {
+  return textOf(valueAt(shownBy(outcome), pointer));
+}
+
+/** The values that differ between the successes of two operations, and that the service has made. The likeliest first. */
+export function idPointers(one: Answered, other: Answered): readonly string[] {
+  const { request, key, reference } = one.attempt;
+  const isId = (pointer: string): boolean => {
+    const text = idIn(one, pointer);
+    if (["", key, idIn(other, pointer)].includes(text) || text.includes(reference)) return false;
+    const isOwn = text.length >= ID_CHARACTERS_MIN && !TIME.test(text) && !request.body.includes(text);
+    return ID_NAME.test(pointer) || (isOwn && !isSecretName(pointer, false));
+  };
+  const kinds = [/\/id$/i, ID_NAME, /^/];
+  const rankOf = (pointer: string): number =>
+    100 * (/request|trace/i.test(pointer) ? kinds.length : kinds.findIndex((kind) => kind.test(pointer))) +
+    pointer.split("/").length;
+  const pointers = leavesOf(shownBy(one.outcome)).map(({ pointer }) => pointer);
+  return pointers.filter(isId).sort((left, right) => rankOf(left) - rankOf(right));
+}
+
+/** Records what the run has sent and created so far. */
+export function recordSpending({ target, journal, now, secrets }: StageParts): Spending | undefined {
+  const meter = meterOf(target);
+  if (meter === undefined) return undefined;
+  const spending = {
+    ...meter.counts,
+    ...(meter.remote.isDirect && { created: createdAt(meter).map((id) => redacted(id, secrets)) }),
+    ...(throttlingOf(meter).conflictsWith429 && { conflictsWith429: true as const }),
+  };
+  journal.record({ type: "spent", at: now(), spending });
+  return spending;
+}
+
+function createdAt(meter: Meter): readonly string[] {
+  const successes = meter.writes.filter(({ outcome }) => shownBy(outcome) !== undefined);
+  const [one] = successes;
+  const other = successes.find(({ attempt }) => attempt.key !== one?.attempt.key);
+  const { idAt = one && other && idPointers(one, other)[0], ids } = listedOf(meter);
+  return [...new Set([...(idAt ? successes.map((write) => idIn(write, idAt)) : []), ...ids])].filter(Boolean);
+}

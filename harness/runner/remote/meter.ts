@@ -1,0 +1,149 @@
+/**
+ * Every request to a service that Idemproof did not start passes its meter, which paces it, counts it, and refuses it
+ * beyond the bound. A broken service may create an object for any request that writes, whatever it responds. So the
+ * bound of objects is a bound of those requests.
+ */
+
+import { sendOnce } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import { onceFor } from "../../core/once-for.ts";
+import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { SkipKind } from "../../model/run/skip-kind.ts";
+import type { Spending } from "../../model/run/spending.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
+import type { Remote } from "../../model/target/remote.ts";
+import type { Target } from "../../model/target/target.ts";
+import { Pace, type Ticket } from "./pace.ts";
+
+export interface Bound {
+  readonly writes: number;
+  readonly reads: number;
+}
+
+export interface Write {
+  readonly attempt: Attempt;
+  readonly ticket: Ticket;
+  /** Left out while it is in flight. */
+  outcome?: Outcome;
+}
+
+/** No further request may be sent. */
+export class Spent extends Failure {
+  readonly kind: SkipKind;
+
+  constructor(message: string, kind: SkipKind = "other") {
+    super("usage", message);
+    this.kind = kind;
+  }
+}
+
+/** Without `Retry-After`, a pause is as long as the request has waited so far, within these limits. */
+const PAUSE_MS = { least: 1_000, most: 16_000 };
+/** Enough for a limit of one minute to end twice. */
+const PATIENCE_MS = 130_000;
+
+export class Meter {
+  readonly remote: Remote;
+  readonly pace: Pace;
+  readonly writes: Write[] = [];
+  bound: Bound;
+  #admitted = 0;
+  #reads = 0;
+  #throttled = 0;
+  #exhausted: Spent | undefined;
+
+  constructor(remote: Remote) {
+    this.remote = remote;
+    this.pace = new Pace(remote.rate, remote.isDirect);
+    this.bound = { writes: remote.objectsMax ?? Infinity, reads: Infinity };
+  }
+
+  get writesLeft(): number {
+    return this.bound.writes - this.#admitted;
+  }
+
+  get counts(): Spending {
+    return { writes: this.writes.length, reads: this.#reads, throttled: this.#throttled };
+  }
+
+  /** Waits until these attempts may be sent together. Throws `Spent` if they never may. Call `land` for each. */
+  async admit(attempts: readonly Attempt[], signal: AbortSignal, isAlone = false): Promise<readonly Write[]> {
+    if (this.#exhausted) throw this.#exhausted;
+    if (attempts.length > this.writesLeft) throw this.#beyondBound();
+    this.#admitted += attempts.length;
+    const tickets = await this.pace.take(attempts.length, signal, isAlone);
+    if (this.#exhausted) throw this.#exhausted;
+    const writes = attempts.flatMap((attempt, at) => (tickets[at] ? { attempt, ticket: tickets[at] } : []));
+    this.writes.push(...writes);
+    return writes;
+  }
+
+  land(write: Write, outcome: Outcome): void {
+    write.outcome = outcome;
+    endTicket(write.ticket, outcome);
+  }
+
+  /** Holds back all requests for as long as this 429 asks. `waitedMs`: since the first 429 of its request. */
+  pauseAfter(outcome: Outcome, waitedMs = 0): void {
+    const isTold = outcome.kind === "responded" && outcome.headers["retry-after"] !== undefined;
+    const ownMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, isTold ? waitedMs / 4 : waitedMs));
+    const ms = Math.max(ownMs, retryAfterMs(outcome, Infinity));
+    if (waitedMs + ms <= PATIENCE_MS) this.pace.pause(ms);
+    else
+      this.#exhausted ??= new Spent(
+        `the service responds with 429 for ${Math.round((waitedMs + ms) / 1000)} s or longer: wait until its limit is renewed, and name it, such as --rate-limit 1000/h`,
+      );
+  }
+
+  /** The rate limit has refused this request. Only the first refusal of a request says something about the rate. */
+  noteThrottled(ticket: Ticket, isFirst: boolean): void {
+    this.#throttled += 1;
+    if (isFirst) this.pace.slowDown(ticket);
+  }
+
+  /** As `sendOnce`, for a request that is no attempt. It sends the request again after a 429. */
+  readonly read: typeof sendOnce = async (url, request, options) => {
+    for (let refusedAt: number | undefined; ; ) {
+      if (this.#exhausted) throw this.#exhausted;
+      if (this.#reads >= this.bound.reads)
+        throw new Spent(
+          `the run has read its bound of ${this.bound.reads} pages: narrow the list with a filter in --effects`,
+        );
+      this.#reads += 1;
+      const [ticket] = await this.pace.take(1, options.signal);
+      const outcome = await sendOnce(url, request, options);
+      if (ticket) endTicket(ticket, outcome);
+      if (!ticket?.isRefused) return outcome;
+      this.noteThrottled(ticket, refusedAt === undefined);
+      refusedAt ??= performance.now();
+      this.pauseAfter(outcome, performance.now() - refusedAt);
+    }
+  };
+
+  #beyondBound(): Spent {
+    const { writes } = this.bound;
+    return this.remote.objectsMax === undefined
+      ? new Spent(`the run has reached its bound of ${writes} requests that write: allow more with --max-objects`)
+      : new Spent(`a further request could exceed --max-objects ${writes}: raise it`, "no-objects");
+  }
+}
+
+const meters = onceFor((remote: Remote) => new Meter(remote));
+
+/** All environments of a run lead to one service, so they share its meter. Undefined: Idemproof starts the service. */
+export function meterOf({ remote }: Pick<Target, "remote">): Meter | undefined {
+  return remote && meters(remote);
+}
+
+/** Was another request with its key in flight beside it, which got no 429? */
+export function hasRival({ attempt, ticket }: Write, writes: readonly Write[]): boolean {
+  const overlaps = (other: Ticket): boolean => other.sentAt <= ticket.endedAt && ticket.sentAt < other.endedAt;
+  const sameKey = writes.filter((one) => attempt.key !== null && one.attempt.key === attempt.key);
+  return sameKey.some((one) => one.ticket !== ticket && !one.ticket.isRefused && overlaps(one.ticket));
+}
+
+function endTicket(ticket: Ticket, outcome: Outcome): void {
+  ticket.endedAt = performance.now();
+  ticket.isRefused = outcome.kind === "responded" && meantStatus(outcome) === 429;
+}

@@ -1,0 +1,55 @@
+/** Looks at the list of a running service before the run writes to it. */
+
+import { Failure, messageOf } from "../../core/fail.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { followList, listSourceOf, readingOf } from "../../probes/http.ts";
+import { hasMore } from "../../probes/list/page.ts";
+import { PageWalker } from "../../probes/list/page-walker.ts";
+import { PagedList } from "../../probes/list/paged-list.ts";
+import type { Stage } from "../stage.ts";
+import { meterOf } from "./meter.ts";
+
+/** Undefined: there is no `--effects`, and `effects` of the target file is no list with pages. */
+export async function openList(stage: Stage): Promise<PagedList | undefined> {
+  const { target, running, signal, timeoutMs } = stage;
+  const { effects } = target.file;
+  const send = meterOf(target)?.read;
+  const written = effects && "http" in effects ? effects : undefined;
+  const http = written?.http ?? target.remote?.list;
+  if (send === undefined || !http?.startsWith("GET ")) return undefined;
+  const source = listSourceOf(running.urls, written ?? { http, headers: listHeaders(stage) }, {
+    signal,
+    timeoutMs,
+    send,
+  });
+  const path = http.slice("GET ".length);
+  const list = new PagedList(new PageWalker(source, written?.rows, written?.columns["id"]), path);
+  if (written === undefined) {
+    await onList(stage, async () => list.open(await list.walker.page(path)));
+    return list;
+  }
+  // The first plain request reports a source that cannot be read, with its line.
+  const first = await list.walker.page(path).catch(() => undefined);
+  if (first === undefined || hasMore(first) === undefined) return undefined;
+  await onList(stage, () => list.open(first));
+  followList(written, list, (rows) => readingOf(rows, written));
+  return list;
+}
+
+/** Those of the user, without the ones about a body. */
+export function listHeaders({ target }: Stage): Record<string, string> {
+  const [{ headers = {} } = {}] = Object.values(target.file.callers);
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !/^content-/i.test(name)));
+}
+
+/** Turns the errors of the list into failures that the user can correct. */
+export async function onList<Value>({ target, signal, secrets }: Stage, work: () => Promise<Value>): Promise<Value> {
+  try {
+    return await work();
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof Failure) throw error;
+    const place = target.remote?.isDirect ? "--effects" : (target.places?.["effects"] ?? "effects");
+    throw new Failure("not-ready", redacted(`${place}: ${messageOf(error)}`, secrets));
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Keeps requests below a rate limit: the declared one, and the one that a 429 has shown. A burst waits until all its
+ * requests fit, so that they still overlap.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Rate } from "../../model/target/remote.ts";
+
+/** One request. Its times are those of `performance.now`. */
+export interface Ticket {
+  readonly sentAt: number;
+  /** Infinity while it is in flight. */
+  endedAt: number;
+  isRefused: boolean;
+}
+
+const SECOND_MS = 1_000;
+const LOOK_EVERY_MS = 10;
+/** A request arrives before its response, and at the latest after this time. Its place in a window counts from then. */
+const ARRIVAL_MS = 400;
+/** A race needs two requests. A lower limit makes the window longer instead. */
+const BURST_MIN = 2;
+const WINDOW_MS_MAX = 8_000;
+/** After a 429, this share of the rate that the service has served remains. */
+const SLOWER = 0.7;
+/** After so many requests without a 429, the rate grows by a tenth. One stray 429 must not slow a whole run. */
+const FASTER_AFTER = 40;
+/** Until the service has served `PROVED_RATE` requests in a second, only so many may be on their way to it. */
+const UNPROVED = { requests: 10, ms: 150 };
+const PROVED_RATE = 60;
+
+export class Pace {
+  readonly #declared: Rate | undefined;
+  #learned: Rate | undefined;
+  #isProved: boolean;
+  #tickets: Ticket[] = [];
+  #queue: Promise<unknown> = Promise.resolve();
+  #pausedUntil = 0;
+  /** The refused request by which the rate is lowered, when the pause is over and its neighbours have ended. */
+  #refused: Ticket | undefined;
+  #slowedAt = 0;
+  #sinceChange = 0;
+  #alone: readonly Ticket[] = [];
+
+  /** `startsSlowly`: a crowd comes in small groups at first, so that an unknown limit refuses only a few of it. */
+  constructor(declared?: Rate, startsSlowly = false) {
+    this.#declared = declared;
+    this.#isProved = !startsSlowly || declared !== undefined;
+  }
+
+  /** The largest burst that fits. Infinity: no limit is known. */
+  get burstMax(): number {
+    return Math.max(BURST_MIN, Math.min(...this.#rates().map(({ requests }) => requests)));
+  }
+
+  /** Waits until `count` requests may be sent together. `isAlone`: no other is sent shortly before them or meanwhile. */
+  take(count: number, signal: AbortSignal, isAlone = false): Promise<readonly Ticket[]> {
+    const turn = this.#queue.then(async () => {
+      while (!this.#hasRoom(count, isAlone)) await sleep(LOOK_EVERY_MS, undefined, { signal });
+      const sentAt = performance.now();
+      const tickets = Array.from({ length: count }, () => ({ sentAt, endedAt: Infinity, isRefused: false }));
+      this.#tickets.push(...tickets);
+      this.#alone = isAlone ? tickets : [];
+      this.#speedUp(count);
+      return tickets;
+    });
+    // The caller gets the error. The next one in the queue has its own signal.
+    this.#queue = turn.catch(() => undefined);
+    return turn;
+  }
+
+  pause(ms: number): void {
+    this.#pausedUntil = Math.max(this.#pausedUntil, performance.now() + ms);
+  }
+
+  /** All requests that were refused at one rate lower it once. */
+  slowDown(refused: Ticket): void {
+    if (refused.sentAt >= this.#slowedAt) this.#refused ??= refused;
+  }
+
+  #rates(): readonly Rate[] {
+    return [this.#declared ?? [], this.#learned ?? []].flat();
+  }
+
+  #hasRoom(count: number, isAlone: boolean): boolean {
+    const now = performance.now();
+    if (now < this.#pausedUntil || this.#alone.some((one) => arrivalOf(one) > now)) return false;
+    if (this.#refused) this.#lowerRate(this.#refused);
+    const keptFrom = now - Math.max(WINDOW_MS_MAX, this.#declared?.perMs ?? 0) - ARRIVAL_MS;
+    if ((this.#tickets[0]?.sentAt ?? now) < keptFrom - SECOND_MS)
+      this.#tickets = this.#tickets.filter(({ sentAt }) => sentAt > keptFrom);
+    const usedIn = (ms: number): number => this.#tickets.filter((one) => arrivalOf(one) > now - ms).length;
+    if (isAlone && usedIn(SECOND_MS) > 0) return false;
+    const fits = ({ requests, perMs }: Rate): boolean => usedIn(perMs) <= Math.max(0, requests - count);
+    return this.#rates().every(fits) && (count > 1 || !this.#isCrowded(now));
+  }
+
+  #isCrowded(now: number): boolean {
+    if (this.#isProved) return false;
+    const recent = this.#tickets.filter(({ sentAt, isRefused }) => !isRefused && sentAt > now - SECOND_MS);
+    this.#isProved = recent.length >= PROVED_RATE;
+    return (
+      recent.filter(({ sentAt, endedAt }) => endedAt > now && sentAt > now - UNPROVED.ms).length >= UNPROVED.requests
+    );
+  }
+
+  #lowerRate({ sentAt }: Ticket): void {
+    const { requests = Infinity, perMs = SECOND_MS } = this.#learned ?? {};
+    const served = this.#tickets.filter((one) => !one.isRefused && one.sentAt > sentAt - perMs && one.sentAt <= sentAt);
+    this.#learned =
+      requests > BURST_MIN
+        ? { requests: Math.max(BURST_MIN, Math.floor(SLOWER * Math.min(requests, served.length))), perMs }
+        : { requests, perMs: Math.min(WINDOW_MS_MAX, 2 * perMs) };
+    this.#refused = undefined;
+    this.#slowedAt = performance.now();
+    this.#sinceChange = 0;
+  }
+
+  #speedUp(count: number): void {
+    this.#sinceChange += count;
+    if (this.#learned === undefined || this.#sinceChange < Math.min(FASTER_AFTER, 5 * this.#learned.requests)) return;
+    const { requests, perMs } = this.#learned;
+    this.#learned = { requests: requests + Math.max(1, Math.floor(requests / 10)), perMs };
+    this.#sinceChange = 0;
+  }
+}
+
+function arrivalOf({ sentAt, endedAt }: Ticket): number {
+  return Math.min(endedAt, sentAt + ARRIVAL_MS);
+}

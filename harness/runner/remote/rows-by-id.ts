@@ -1,0 +1,90 @@
+/**
+ * Ties the rows of a list to operations if no field of the request takes a marker. A row belongs to the response that
+ * named its id, or to the request whose key it shows. Any other row with the values of the request is a twin: a hidden
+ * duplicate, or the object of another client. It counts as a duplicate only if the run sends an amount of its own.
+ */
+
+import { counted } from "../../core/counted.ts";
+import { grouped } from "../../core/grouped.ts";
+import { valueAt } from "../../core/json.ts";
+import { type Leaf, leavesOf } from "../../core/leaves.ts";
+import { textOf } from "../../probes/probe-rows.ts";
+import type { Reading } from "../../probes/reading.ts";
+import { idIn } from "./created.ts";
+import { hasRival, type Write } from "./meter.ts";
+
+export interface Likeness {
+  readonly id: { readonly inResponse: string; readonly inRow: string };
+  /** The fields in which a row repeats the request. */
+  readonly echoed: readonly Leaf[];
+  /** The amount that only this run sends, in the place where a row has it. */
+  readonly tag?: Leaf;
+  /** The rows show the key, so there are no twins. */
+  readonly keyAt?: string;
+}
+
+/** The own amount lies this far below the given one. A run also sends its neighbours. */
+export const TAG_DISTANCE = { least: 5, most: 95 };
+/** Other scenarios may put so many rows between a row and its duplicate. */
+const NEAR_ROWS = 12;
+
+export function rowsById(listed: readonly unknown[], writes: readonly Write[], likeness: Likeness): Reading {
+  const { id, echoed, tag, keyAt } = likeness;
+  const ownerBy = (textIn: (write: Write) => string | null) =>
+    new Map(writes.toReversed().flatMap((one) => (textIn(one) ? [[textIn(one), one.attempt.reference] as const] : [])));
+  const [byId, byKey] = [ownerBy((one) => idIn(one, id.inResponse)), ownerBy(({ attempt }) => attempt.key)];
+  const all = listed.map((row) => {
+    const rowId = textOf(valueAt(row, id.inRow));
+    return { row, id: rowId, operation: byId.get(rowId) ?? (keyAt && byKey.get(textOf(valueAt(row, keyAt)))) };
+  });
+  const byOperation = grouped(writes, ({ attempt }) => attempt.reference);
+  const recent = sinceFirst(all, [...byOperation.keys()]);
+  const others = keyAt ? [] : recent.filter(({ operation }) => !operation);
+  const twins = others.filter(({ row }) => echoed.every(({ pointer, value }) => valueAt(row, pointer) === value));
+  const nameless = [...byOperation.values()].filter(
+    (own) => !keyAt && own.some(mayHaveCreated) && own.every((one) => idIn(one, id.inResponse) === ""),
+  );
+  const isOwnAmount = tag !== undefined && !others.some(({ row }) => isNear(valueAt(row, tag.pointer), tag));
+  const named = recent.filter(({ operation }) => operation);
+  const ours = recent.filter((one) => one.operation || twins.includes(one));
+  for (const twin of isOwnAmount ? twins.slice(nameless.length) : []) {
+    const distances = named.flatMap((one) => {
+      const own = byOperation.get(one.operation ?? "") ?? [];
+      const hasSpare = own.length > ours.filter(({ operation }) => operation === one.operation).length;
+      const hasRaced = own.some((write) => hasRival(write, own));
+      // Of two neighbours, the earlier one is the original.
+      const distance = Math.abs(ours.indexOf(twin) - ours.indexOf(one) - 0.5) + (hasRaced ? 0 : NEAR_ROWS);
+      return hasSpare ? { operation: one.operation, distance } : [];
+    });
+    twin.operation = distances.sort((one, other) => one.distance - other.distance)[0]?.operation;
+  }
+  const open = twins.filter(({ operation }) => !operation).length;
+  const partial = `the list has ${counted(open, "new row")} with the values of the request and an id that no response had. They may be duplicates, or objects of other clients: write \${operation} into a field of --body that the list shows`;
+  const rows = all.flatMap((one) => (one.operation ? { operation: one.operation, id: one.id } : []));
+  return { columns: ["operation", "id"], rows, ...(open > 0 && { partial }) };
+}
+
+/** The fields of a row that have a value of the request. */
+export function echoedIn(row: unknown, request: unknown, idAt: string): readonly Leaf[] {
+  const sent = new Set(leavesOf(request).map(({ pointer, value }) => `${pointer.split("/").at(-1)} ${value}`));
+  return leavesOf(row).filter(
+    ({ pointer, value }) => pointer !== idAt && sent.has(`${pointer.split("/").at(-1)} ${value}`),
+  );
+}
+
+/** The oldest first, from the first row of this run. `operations`: in the order in which they were sent. */
+function sinceFirst<Row extends { operation: string | undefined }>(rows: Row[], operations: readonly string[]): Row[] {
+  const turns = rows.flatMap(({ operation }) => (operation ? operations.indexOf(operation) : []));
+  const sorted = (turns[0] ?? 0) > (turns.at(-1) ?? 0) ? rows.toReversed() : rows;
+  return turns.length === 0 ? [] : sorted.slice(sorted.findIndex(({ operation }) => operation));
+}
+
+function mayHaveCreated({ outcome }: Write): boolean {
+  return outcome?.kind !== "responded" || outcome.status < 400 || outcome.status >= 500;
+}
+
+/** A client that sends such amounts could also send that of this run. */
+function isNear(value: unknown, tag: Leaf): boolean {
+  const below = Number(tag.value) - Number(value);
+  return below !== 0 && below > 2 - TAG_DISTANCE.least && below < TAG_DISTANCE.most;
+}

@@ -1,0 +1,83 @@
+/** Spends `--max-objects` on the scenarios that find most, and fits a run to `--rate-limit`. */
+
+import { requestsIn } from "../../model/run/recipe.ts";
+import type { Plan, Scenario, Step } from "../../model/run/scenario.ts";
+import type { Remote } from "../../model/target/remote.ts";
+import type { Target } from "../../model/target/target.ts";
+import type { FittedLoad, FixedLoad } from "../calibration/fitted-load.ts";
+import type { RunSize } from "../plan-context.ts";
+import { meterOf } from "./meter.ts";
+
+/** A run that could not afford this scenario does not pass. */
+export const RACE = "duplicates-at-once";
+
+/** One scenario for each column of the scorecard, and then those that cost least for what they find. */
+const FIRST = [
+  RACE,
+  "retry-after-answer",
+  "other-payload-after-completion",
+  "distinct-keys-at-once",
+  "each-field-changed",
+  "missing-key",
+  "look-alike-keys",
+  "equal-spellings",
+];
+
+/** These repeat one short trial of so many steps, and may stop after any. Each takes at most its share of the cap. */
+const DIVISIBLE: Readonly<Record<string, { readonly steps: number; readonly share: number }>> = {
+  [RACE]: { steps: 2, share: 0.4 },
+  "distinct-keys-at-once": { steps: 1, share: 0.15 },
+  "each-field-changed": { steps: 1, share: 0.1 },
+};
+
+/** The first whose `objects` the cap reaches applies. */
+const SIZES = [
+  { objects: 3_000, concurrency: 50, rounds: 20, samples: 3, share: 1 },
+  { objects: 800, concurrency: 20, rounds: 5, samples: 2, share: 0.5 },
+  { objects: 200, concurrency: 10, rounds: 4, samples: 1, share: 0.1 },
+  { objects: 40, concurrency: 4, rounds: 3, samples: 1, share: 0.05 },
+  { objects: 0, concurrency: 2, rounds: 3, samples: 1, share: 0.05 },
+];
+
+/** What the flags change in the size of a run. */
+export function sizeWithin({ objectsMax = -1, rate }: Remote, usual: RunSize, fixed: FixedLoad): FittedLoad["size"] {
+  const small = SIZES.find(({ objects }) => objects <= objectsMax);
+  const wanted = fixed.concurrency ?? small?.concurrency ?? usual.concurrency;
+  const concurrency = Math.max(2, Math.min(wanted, rate?.requests ?? Infinity));
+  if (small === undefined) return rate ? { concurrency } : {};
+  return {
+    concurrency,
+    inFlightMax: concurrency,
+    rounds: fixed.rounds ?? Math.min(usual.rounds, small.rounds),
+    samples: Math.min(usual.samples, small.samples),
+    share: small.share,
+  };
+}
+
+/** Lower ranks get the objects first. */
+export function spendingRankOf({ id }: Scenario): number {
+  return FIRST.includes(id) ? FIRST.indexOf(id) : FIRST.length;
+}
+
+/** As much of the plan as the cap and the rate limit allow. `isAlone`: no other scenario needs a share of the cap. */
+export function withinAllowance(target: Target, { id }: Scenario, plan: Plan, isAlone: boolean): Plan {
+  const meter = meterOf(target);
+  if (meter === undefined || !Array.isArray(plan)) return plan;
+  const { objectsMax, rate } = meter.remote;
+  if (id === "throttled-clients" && rate)
+    return { skip: "left out, because it must exceed --rate-limit", kind: "rate-limit" };
+  return objectsMax === undefined ? plan : affordable(id, plan, meter.writesLeft, isAlone ? Infinity : objectsMax);
+}
+
+function affordable(id: string, plan: readonly Step[], left: number, cap: number): Plan {
+  const { steps: unit = plan.length, share = 1 } = DIVISIBLE[id] ?? {};
+  let kept: readonly Step[] = [];
+  while (kept.length < plan.length) {
+    const longer = plan.slice(0, kept.length + unit);
+    if (requestsIn(longer).length > Math.min(left, kept.length === 0 ? left : share * cap)) break;
+    kept = longer;
+  }
+  if (kept.length > 0) return kept;
+  const reason = "left out, because it could exceed --max-objects";
+  return id === RACE ? { lacking: `${reason}: raise it` } : { skip: reason, kind: "no-objects" };
+}
