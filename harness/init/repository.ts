@@ -6,7 +6,8 @@ import type { Dialog } from "./dialog.ts";
 import { CiProject } from "./workflow/ci-project.ts";
 import { workflowPath, writeWorkflow } from "./workflow/write-workflow.ts";
 
-const IGNORED = [".idemproof/", "reports/"];
+/** Without its first slash, the second line would also match a folder of the user, such as `src/reports/`. */
+const IGNORED = [".idemproof/", "/reports/latest/"];
 
 /** Resolves to what was written, or to how to get it. `isWanted`: `--ci`. `target`: the text of the target file. */
 export async function repositoryNotes(
@@ -19,8 +20,12 @@ export async function repositoryNotes(
   const project = new CiProject(".", file, target);
   const { root } = project;
   const texts = await Promise.all([".", root].map((one) => readFile(join(one, ".gitignore"), "utf8").catch(() => "")));
-  const lines = texts.flatMap((text) => text.split(/\r?\n/)).map((line) => line.trim().replaceAll(/^\/|\/\*?$/g, ""));
-  const missing = IGNORED.filter((one) => !lines.includes(one.slice(0, -1)));
+  const [own = [], ofRoot = []] = texts.map((text) =>
+    text.split(/\r?\n/).map((line) => line.trim().replace(/\/\*?$/, "")),
+  );
+  // A line of the root that has a slash does not apply to the folders below.
+  const folders = [...own.map((line) => line.replace(/^\//, "")), ...ofRoot.filter((line) => !line.includes("/"))];
+  const missing = IGNORED.filter((one) => !folders.some((folder) => one.replace(/^\//, "").startsWith(`${folder}/`)));
   if (missing.length > 0 && (isWanted || (await dialog.confirm(`Add ${missing.join(" and ")} to .gitignore?`)))) {
     await appendFile(".gitignore", `${/[^\n]$/.test(texts[0] ?? "") ? "\n" : ""}${missing.join("\n")}\n`);
     notes.push(`added ${missing.join(" and ")} to .gitignore`);

@@ -31,8 +31,10 @@ const DOWNLOAD_MS = 120_000;
 const UNPACK_MS = 30_000;
 const SERVER = "toxiproxy-server";
 
+type Context = Pick<StartContext, "env" | "signal" | "onFetch">;
+
 /** Returns the path of the server in the directory. */
-export async function download(directory: string, releases: Releases, context: StartContext): Promise<string> {
+export async function download(directory: string, releases: Releases, context: Context): Promise<string> {
   const machine = `${process.platform}-${process.arch}`;
   const expected = releases.sha256[machine];
   if (expected === undefined) throw new Error(`no release is pinned for ${machine}`);
@@ -47,10 +49,14 @@ export async function download(directory: string, releases: Releases, context: S
   return join(directory, SERVER);
 }
 
-async function fetched(url: string, { signal, onFetch }: StartContext): Promise<Buffer> {
+async function fetched(url: string, { env, signal, onFetch }: Context): Promise<Buffer> {
+  // The `fetch` of Node.js ignores the variables for a proxy. This library takes long to load.
+  const { EnvHttpProxyAgent, fetch } = await import("undici");
+  const settings = proxySettings(env);
+  const dispatcher = new EnvHttpProxyAgent(settings);
   const limit = AbortSignal.timeout(DOWNLOAD_MS);
   try {
-    const response = await fetch(url, { signal: AbortSignal.any([signal, limit]) });
+    const response = await fetch(url, { dispatcher, signal: AbortSignal.any([signal, limit]) });
     if (!response.ok || response.body === null) throw new Error(`it responded with ${response.status}`);
     const pieces: Uint8Array[] = [];
     let size = 0;
@@ -65,6 +71,20 @@ async function fetched(url: string, { signal, onFetch }: StartContext): Promise<
     const isLate = limit.aborted && !signal.aborted;
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
     const reason = isLate ? `it took longer than ${DOWNLOAD_MS / 1_000} s` : messageOf(cause);
-    throw new Error(`${url} cannot be downloaded: ${reason}`, { cause: error });
+    const hint = settings.httpsProxy || settings.httpProxy ? " (check HTTPS_PROXY, HTTP_PROXY, and NO_PROXY)" : "";
+    throw new Error(`${url} cannot be downloaded: ${reason}${hint}`, { cause: error });
+  } finally {
+    await dispatcher.destroy();
   }
+}
+
+/** As in curl, the name in small letters wins, and a proxy needs no scheme. No message shows it: it may hold a password. */
+function proxySettings(env: Context["env"]) {
+  const read = (name: string): string => env[name.toLowerCase()] || env[name] || "";
+  const proxyIn = (name: string): string => {
+    const url = read(name).replace(/^(?!\w+:\/\/|$)/, "http://");
+    if (url === "" || (/^https?:/.test(url) && URL.canParse(url))) return url;
+    throw new Error(`${name} holds no address of an HTTP proxy, expected one such as http://proxy:3128`);
+  };
+  return { httpProxy: proxyIn("HTTP_PROXY"), httpsProxy: proxyIn("HTTPS_PROXY"), noProxy: read("NO_PROXY") };
 }

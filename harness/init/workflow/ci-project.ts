@@ -35,6 +35,10 @@ export class CiProject {
     this.#folders = [...foldersFrom(this.serviceFolder), ...around].filter((one) => isWithin(one, [this.root]));
   }
 
+  get isCompose(): boolean {
+    return valueIn(this.target, ["start", "compose"]) !== undefined;
+  }
+
   /** A text of `start`. Empty if it has none. */
   start(key: string): string {
     const value = valueIn(this.target, ["start", key]);
@@ -52,6 +56,11 @@ export class CiProject {
   read(name: string): string {
     const path = this.find(name);
     return path === undefined ? "" : orElse(() => readFileSync(join(this.root, path), "utf8"), "");
+  }
+
+  /** The texts of all files with this name, the nearest first. */
+  readAll(name: string): readonly string[] {
+    return this.#folders.map((folder) => orElse(() => readFileSync(join(folder, name), "utf8"), ""));
   }
 
   /** The first group of the first pattern that matches its file. */

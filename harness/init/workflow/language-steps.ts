@@ -35,25 +35,6 @@ export function nodeSteps(project: CiProject): readonly Step[] {
   return [{ uses: "actions/setup-node@v5", with: settings }];
 }
 
-export function nodePackageSteps(project: CiProject): readonly Step[] {
-  const manifest = project.find("package.json");
-  if (manifest === undefined) return [];
-  const lock = project.find("pnpm-lock.yaml", "yarn.lock", "package-lock.json");
-  const folder = dirname(lock ?? manifest);
-  const place = folder === (project.folder || ".") ? {} : { "working-directory": verbatim(folder) };
-  const browsers = { run: "npx --no-install playwright install --with-deps", ...place };
-  return [
-    { name: "Install the packages of Node.js", run: installCommand(lock), ...place },
-    ...(/\bplaywright test\b/.test(project.values) ? [browsers] : []),
-  ];
-}
-
-function installCommand(lock: string | undefined): string {
-  if (lock === undefined) return "npm install";
-  if (lock.endsWith("pnpm-lock.yaml")) return "npx --yes pnpm install --frozen-lockfile";
-  return lock.endsWith("yarn.lock") ? "yarn install --frozen-lockfile" : "npm ci";
-}
-
 export function goSteps(project: CiProject): readonly Step[] {
   const module = project.find("go.mod");
   if (module === undefined) return [];

@@ -33,15 +33,27 @@ const run = promisify(execFile);
 
 /** `installed`: the folder of the running package. */
 export function packageSourceOf(project: CiProject, installed = packageRoot): PackageSource {
-  const manifest: unknown = orElse(() => JSON.parse(project.read("package.json")), null);
-  const listed = ["devDependencies", "dependencies"].map((key) => valueIn(manifest, [key, "idemproof"])).find(Boolean);
-  if (typeof listed === "string") return { kind: "dependency", isLocal: isOutside(listed, project) };
+  const listed = listedSpecOf(project);
+  if (listed !== undefined) return { kind: "dependency", isLocal: isOutside(listed, project) };
   const lock: unknown = orElse(
     () => JSON.parse(readFileSync(join(installed, "..", ".package-lock.json"), "utf8")),
     null,
   );
   const url = valueIn(lock, ["packages", "node_modules/idemproof", "resolved"]);
   return typeof url === "string" && PUBLIC_URL.test(url) ? { kind: "url", url } : { kind: "tarball" };
+}
+
+/** The entry for Idemproof in the project's package.json. */
+export function listedSpecOf(project: CiProject): string | undefined {
+  const manifest: unknown = orElse(() => JSON.parse(project.read("package.json")), null);
+  const listed = ["devDependencies", "dependencies"].map((key) => valueIn(manifest, [key, "idemproof"])).find(Boolean);
+  return typeof listed === "string" ? listed : undefined;
+}
+
+/** npm 12 installs from Git or from a URL only with this option. `root` would make npm 11 refuse what it installs today. */
+export function npmPermissionFor(spec: string): string {
+  const isGit = /^(git(?!\+file:)[+:@]|github:|gitlab:|bitbucket:|\w[\w-]*\/[\w.-]+(#|$))|\.git(#|$)/.test(spec);
+  return isGit ? " --allow-git=all" : /^https?:/.test(spec) ? " --allow-remote=all" : "";
 }
 
 function isOutside(spec: string, project: CiProject): boolean {

@@ -1,13 +1,12 @@
 /** The steps that set up Python, and install the packages that `start.install` leaves to the developer's machine. */
 import { join, relative } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
-import { valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
+import { pythonTestsOf } from "./python-tests.ts";
 import { type Step, verbatim } from "./step.ts";
 
 const USUAL_PYTHON = "3.12";
 const MARKS = ["requirements.txt", "pyproject.toml", "Pipfile", "setup.py", "manage.py", ".python-version"];
-const TEST_REQUIREMENTS = ["requirements-test.txt", "requirements-dev.txt", "dev-requirements.txt"];
 
 /** The developer's environment comes before a range, whose newest version may lack packages. */
 const VERSIONS = [
@@ -21,7 +20,8 @@ const VERSIONS = [
 ] as const;
 
 export function pythonSteps(project: CiProject): readonly Step[] {
-  if (project.find(...MARKS) === undefined) return [];
+  const isOfService = !project.isCompose && project.find(...MARKS) !== undefined;
+  if (!isOfService && pythonTestsOf(project).length === 0) return [];
   return [{ uses: "actions/setup-python@v6", with: versionOf(project) }];
 }
 
@@ -33,7 +33,7 @@ function versionOf(project: CiProject): NonNullable<Step["with"]> {
 }
 
 export function pythonPackageSteps(project: CiProject): readonly Step[] {
-  const commands = installCommands(project);
+  const commands = [...new Set([...(project.isCompose ? [] : serviceCommands(project)), ...testCommands(project)])];
   if (commands.length === 0) return [];
   const folder = relative(project.root, project.serviceFolder);
   return [
@@ -45,38 +45,55 @@ export function pythonPackageSteps(project: CiProject): readonly Step[] {
   ];
 }
 
-function installCommands(project: CiProject): readonly string[] {
-  const { values, root, serviceFolder } = project;
-  const own = project.start("install");
-  const installs = /\b(pip3?|uv|poetry|pipenv|make)\b/.test(own);
-  const tool = /\b(uv|poetry|pipenv) run\b/.exec(values)?.[1];
-  if (tool !== undefined)
-    return installs || tool === "uv" ? [] : [`${tool} install${tool === "poetry" ? " --no-root" : ""}`];
-  if (/\buv\b/.test(own)) return [];
-  const venv = /(?<![\w./-])([\w.][\w./-]*)\/bin\/\w/.exec(project.start("command"))?.[1];
-  const pip = venv === undefined ? "python -m pip install" : `${shellWord(`${venv}/bin/pip`)} install`;
-  const pathOf = (file: string): string => shellWord(relative(serviceFolder, join(root, file)));
-  const hasPythonTest = /\b(pytest|python[\d.]*)\b/.test(JSON.stringify(valueIn(project.target, ["journeys"]) ?? ""));
-  const ofTests = hasPythonTest ? project.find(...TEST_REQUIREMENTS) : undefined;
-  const forTests = ofTests === undefined ? [] : [`${pip} -r ${pathOf(ofTests)}`];
-  // A test that starts with plain `python` does not see the packages in the environment of the service.
-  const isOutside =
-    venv !== undefined && /"command":"python[\d.]* /.test(JSON.stringify(valueIn(project.target, ["journeys"]) ?? ""));
-  const lists = isOutside ? [project.find("requirements.txt") ?? [], ofTests ?? []].flat() : [];
-  const forOtherPython = lists.map((file) => `python -m pip install -r ${pathOf(file)}`);
-  // The run would make the environment too late for the packages of the test.
-  if (installs) return [...(forTests.length === 0 ? [] : [own, ...forTests]), ...forOtherPython];
+function serviceCommands(project: CiProject): readonly string[] {
+  const tool = /\b(uv|poetry|pipenv) run\b/.exec(project.values)?.[1];
+  if (installsItself(project) || tool === "uv") return [];
+  if (tool !== undefined) return [`${tool} install${tool === "poetry" ? " --no-root" : ""}`];
+  const [venv, wanted] = [serviceVenv(project), requirementsOf(project)];
+  return wanted.length === 0 ? [] : [...creationOf(venv), ...pipCommands(venv, wanted)];
+}
+
+/** A test gets its packages in the Python that runs it. Plain `python` does not see the environment of the service. */
+function testCommands(project: CiProject): readonly string[] {
+  return pythonTestsOf(project).flatMap(({ venv, lists, packages }) => {
+    const ofTest = [...lists.map((list) => `-r ${shellWord(pathOf(list, project))}`), ...packages];
+    if (venv === undefined || venv !== serviceVenv(project) || !installsItself(project))
+      return [...creationOf(venv), ...pipCommands(venv, [...requirementsOf(project), ...ofTest])];
+    // The run would make the environment too late for the packages of the test. An environment of uv has no pip.
+    const own = project.start("install");
+    return ofTest.length === 0 || /\buv\b/.test(own) ? [] : [own, ...pipCommands(venv, ofTest)];
+  });
+}
+
+function installsItself(project: CiProject): boolean {
+  return /\b(pip3?|uv|poetry|pipenv|make)\b/.test(project.start("install"));
+}
+
+function serviceVenv(project: CiProject): string | undefined {
+  return /(?<![\w./-])([\w.][\w./-]*)\/bin\/\w/.exec(project.start("command"))?.[1];
+}
+
+/** The arguments of pip for the packages of the project. */
+function requirementsOf(project: CiProject): readonly string[] {
   const [list, manifest] = [project.find("requirements.txt"), project.find("pyproject.toml", "setup.py")];
+  if (list !== undefined) return [`-r ${shellWord(pathOf(list, project))}`];
   const isPackage =
     manifest?.endsWith("setup.py") || /^\[(project|tool\.poetry)\]/m.test(project.read("pyproject.toml"));
-  const wanted = list
-    ? `-r ${pathOf(list)}`
-    : manifest && isPackage && `-e ${shellWord(`./${relative(serviceFolder, join(root, manifest, ".."))}`)}`;
-  if (!wanted) return forTests;
-  return [
-    ...(venv === undefined ? [] : [`python -m venv ${shellWord(venv)}`]),
-    `${pip} ${wanted}`,
-    ...forTests,
-    ...forOtherPython,
-  ];
+  if (manifest === undefined || !isPackage) return [];
+  // A project of uv or Poetry is often an application that pip cannot build.
+  const isManaged = /\b(uv|poetry) /.test(project.values);
+  return isManaged ? [] : [`-e ${shellWord(`./${pathOf(join(manifest, ".."), project)}`)}`];
+}
+
+function creationOf(venv: string | undefined): readonly string[] {
+  return venv === undefined ? [] : [`python -m venv ${shellWord(venv)}`];
+}
+
+function pipCommands(venv: string | undefined, wanted: readonly string[]): readonly string[] {
+  const pip = venv === undefined ? "python -m pip" : shellWord(`${venv}/bin/pip`);
+  return wanted.map((one) => `${pip} install ${one}`);
+}
+
+function pathOf(file: string, { serviceFolder, root }: CiProject): string {
+  return relative(serviceFolder, join(root, file));
 }

@@ -30,7 +30,7 @@ test("the workflow installs what the service needs and a runner lacks, and nothi
 
 test("a Node.js project that lists Idemproof runs it from its own packages", async () => {
   const steps = await stepsOf({ ...listing("github:acme/idemproof"), "package-lock.json": "{}" });
-  expect(commandsIn(steps)).toEqual(["npm ci", "npx --no-install idemproof run target.yaml --quick"]);
+  expect(commandsIn(steps)).toEqual(["npm ci --allow-git=all", "npx --no-install idemproof run target.yaml --quick"]);
 });
 
 test.each<[Files, object]>([
@@ -52,7 +52,7 @@ test("the workflow installs the packages of Python that the target file leaves t
     "python -m pip install -r requirements.txt",
   );
   const target =
-    "start: { install: make venv, command: exec .venv/bin/flask run }\njourneys: { a: { command: pytest } }";
+    "start: { install: make venv, command: exec .venv/bin/flask run }\njourneys: { a: { command: .venv/bin/python a.py } }";
   expect(commandsIn(await stepsOf(files, target))[0]).toBe("make venv\n.venv/bin/pip install -r requirements-dev.txt");
 });
 
@@ -85,3 +85,34 @@ test.each([
   const prefix = await temporaryFiles({ "node_modules/.package-lock.json": lock });
   expect(packageSourceOf(await projectOf({}), join(prefix, "node_modules", "idemproof")).kind).toBe(kind);
 });
+
+const PIP = "python -m pip install";
+const IN_VENV = "{ install: .venv/bin/pip install -r requirements.txt, command: .venv/bin/flask run }";
+
+test.each<[string, string, Files, string]>([
+  ["python3 smoke.py", IN_VENV, { "requirements.txt": "" }, `${PIP} -r requirements.txt`],
+  ["pytest", IN_VENV, { "requirements-dev.txt": "" }, `${PIP} -r requirements-dev.txt\n${PIP} pytest`],
+  ["python smoke.py", "{ command: ./server }", { "smoke.py": "import os, requests\nimport shop" }, `${PIP} requests`],
+  ["./e2e/smoke.py", "{ compose: {} }", { "e2e/requirements.txt": "" }, `${PIP} -r e2e/requirements.txt`],
+  ["env/bin/pytest", "{ command: ./server }", {}, "python -m venv env\nenv/bin/pip install pytest"],
+])("the test `%s` gets Python and its packages beside the service %s", async (command, start, files, expected) => {
+  const steps = await stepsOf(files, `start: ${start}\njourneys: { a: { command: ${command} } }`);
+  expect(steps.map(({ uses }) => uses)).toContain("actions/setup-python@v6");
+  expect(commandsIn(steps)[0]).toBe(expected);
+});
+
+test.each<[string, Files, string, string]>([
+  ["pnpm@10.20.0+sha512.ab", { "pnpm-lock.yaml": "" }, "--global pnpm@10.20.0", "pnpm install --frozen-lockfile"],
+  ["", { "pnpm-lock.yaml": "lockfileVersion: '6.0'" }, "--global pnpm@8", "pnpm install --frozen-lockfile"],
+  ["yarn@4.9.2", { "yarn.lock": "" }, "@yarnpkg/cli-dist@4.9.2", "yarn install --immutable"],
+  ["", { "yarn.lock": "__metadata:" }, "@yarnpkg/cli-dist@4", "yarn install --immutable"],
+  ["", { "yarn.lock": "" }, "setup-node@v5", "yarn install --frozen-lockfile"],
+  ["bun@1.3.0", { "bun.lock": "", "yarn.lock": "" }, "setup-bun@v2", "bun install --frozen-lockfile"],
+])(
+  "a workspace with the manager %j and %j sets it up before it installs",
+  async (packageManager, lock, setup, install) => {
+    const files = { ...lock, "package.json": JSON.stringify({ packageManager }), "api/package.json": "{}" };
+    const lines = (await stepsOf(files, "start: { directory: api }")).map(({ run, uses }) => run ?? uses);
+    expect(lines[lines.indexOf(install) - 1]?.slice(-setup.length)).toBe(setup);
+  },
+);

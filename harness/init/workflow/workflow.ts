@@ -1,19 +1,21 @@
 /** The text of the workflow for GitHub Actions. GitHub's runners have pipx, Yarn, Docker, and the clients of the databases. */
+
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { shellWord } from "../../core/shell-word.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { unsetVariables } from "../summary.ts";
 import type { CiProject } from "./ci-project.ts";
-import { goSteps, javaSteps, nodePackageSteps, nodeSteps } from "./language-steps.ts";
-import { type PackageSource, TARBALL } from "./own-package.ts";
+import { goSteps, javaSteps, nodeSteps } from "./language-steps.ts";
+import { managerSteps, nodePackageSteps, packageRunner } from "./node-packages.ts";
+import { listedSpecOf, npmPermissionFor, type PackageSource, TARBALL } from "./own-package.ts";
 import { pythonPackageSteps, pythonSteps } from "./python-steps.ts";
 import { type Step, verbatim } from "./step.ts";
 
 /** From the root of the repository. */
 export const WORKFLOW = ".github/workflows/idemproof.yml";
 
-const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install", pnpm: "npm install --global" };
+const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install" };
 const SERVERS = { redis: "redis-server", mysql: "mariadb-server", amqp: "rabbitmq-server" };
 const TESTCONTAINERS = "testcontainers@11.14";
 const OWN_FOLDER = "$RUNNER_TEMP/idemproof";
@@ -23,11 +25,13 @@ export function workflowText(project: CiProject, source: PackageSource): string 
   const { folder } = project;
   const cache = cacheOf(project);
   // The images of a compose file bring their own languages and packages.
-  const ofLanguages = isCompose(project) ? [] : [pythonSteps, goSteps, javaSteps];
+  const ofLanguages = project.isCompose ? [] : [goSteps, javaSteps];
   const steps: readonly Step[] = [
     { uses: "actions/checkout@v5" },
-    ...[nodeSteps, ...ofLanguages, toolSteps, serverSteps, nodePackageSteps].flatMap((stepsOf) => stepsOf(project)),
-    ...(isCompose(project) ? [] : pythonPackageSteps(project)),
+    ...[nodeSteps, managerSteps, pythonSteps, ...ofLanguages, toolSteps, serverSteps, nodePackageSteps].flatMap(
+      (stepsOf) => stepsOf(project),
+    ),
+    ...pythonPackageSteps(project),
     ...installSteps(project, source),
     { uses: "actions/cache/restore@v5", with: { ...cache, "restore-keys": "idemproof-${{ runner.os }}-" } },
     runStep(project, source),
@@ -63,13 +67,9 @@ function cacheOf(project: CiProject) {
   };
 }
 
-function isCompose({ target }: CiProject): boolean {
-  return valueIn(target, ["start", "compose"]) !== undefined;
-}
-
 function toolSteps({ values }: CiProject): readonly Step[] {
   return Object.entries(TOOLS)
-    .filter(([name]) => new RegExp(`(?<!--yes )\\b${name} (install|run|sync|venv|pip|exec)\\b`).test(values))
+    .filter(([name]) => new RegExp(`\\b${name} (install|run|sync|venv|pip|exec)\\b`).test(values))
     .map(([name, installer]) => ({ run: `${installer} ${name}` }));
 }
 
@@ -80,20 +80,23 @@ function serverSteps({ values }: CiProject): readonly Step[] {
 
 function installSteps(project: CiProject, source: PackageSource): readonly Step[] {
   if (source.kind === "dependency")
-    return isCompose(project) ? [{ run: `npm install --no-save ${TESTCONTAINERS}` }] : [];
+    return project.isCompose
+      ? [{ run: `npm install --no-save${npmPermissionFor(listedSpecOf(project) ?? "")} ${TESTCONTAINERS}` }]
+      : [];
   const from = source.kind === "url" ? verbatim(shellWord(source.url)) : `"$GITHUB_WORKSPACE/${TARBALL}"`;
-  const packages = [from, ...(isCompose(project) ? [TESTCONTAINERS] : [])].join(" ");
+  const packages = [from, ...(project.isCompose ? [TESTCONTAINERS] : [])].join(" ");
   return [
     {
       name: "Install Idemproof outside the project",
-      run: `npm install --prefix "${OWN_FOLDER}" --no-audit --no-fund ${packages}`,
+      run: `npm install --prefix "${OWN_FOLDER}" --no-audit --no-fund${source.kind === "url" ? npmPermissionFor(source.url) : ""} ${packages}`,
     },
   ];
 }
 
-function runStep({ file, text }: CiProject, { kind }: PackageSource): Step {
-  // Without the option, npx would download any package of this name.
-  const program = kind === "dependency" ? "npx --no-install idemproof" : `"${OWN_FOLDER}/node_modules/.bin/idemproof"`;
+function runStep(project: CiProject, { kind }: PackageSource): Step {
+  const { file, text } = project;
+  const program =
+    kind === "dependency" ? `${packageRunner(project)} idemproof` : `"${OWN_FOLDER}/node_modules/.bin/idemproof"`;
   const secrets = unsetVariables(text, {}).map((name) => [name, `\${{ secrets.${name} }}`]);
   return {
     name: "Run Idemproof",

@@ -1,0 +1,41 @@
+/** The journeys whose tests run with Python, and the packages that they need. The service may have another language. */
+import { readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { CiProject } from "./ci-project.ts";
+
+export interface PythonTest {
+  /** The virtual environment that its command names. Undefined: it uses the Python on `PATH`. */
+  readonly venv: string | undefined;
+  /** The files of requirements for tests, and those beside the test, from the root of the repository. */
+  readonly lists: readonly string[];
+  /** Runners and HTTP clients that it uses. A project often lists neither. */
+  readonly packages: readonly string[];
+}
+
+const RUNS_PYTHON = /(?<![\w./-])(?:([\w.][\w./-]*)\/bin\/)?(?:pytest|python[\d.]*)(?= |$)|\.py\b/;
+const LISTS = ["test", "dev"].flatMap((use) => [
+  `requirements-${use}.txt`,
+  `requirements_${use}.txt`,
+  `${use}-requirements.txt`,
+  `requirements/${use}.txt`,
+]);
+/** The name of any other module may belong to a stranger's package in the registry. */
+const KNOWN_IMPORT = /(?<=^\s*(?:from |import (?:[\w.]+, *)*))(requests|httpx|aiohttp|urllib3|pytest)\b/gm;
+
+/** uv, Poetry, and Pipenv install the packages of the tests that they run. */
+export function pythonTestsOf(project: CiProject): readonly PythonTest[] {
+  return Object.values(mapIn(project.target, ["journeys"])).flatMap((journey) => {
+    const command = String(valueIn(journey, ["command"]) ?? valueIn(journey, ["suite"]) ?? "");
+    const match = RUNS_PYTHON.exec(command);
+    if (match === null || /\b(uv|poetry|pipenv) run\b/.test(command)) return [];
+    const words = command.match(/[\w./-]+/g) ?? [];
+    const scripts = words.filter((word) => word.endsWith(".py"));
+    const folders = [...words, ...scripts.map(dirname)].filter((folder) => folder !== ".");
+    const lists = [project.find(...LISTS), ...folders.map((folder) => project.find(join(folder, "requirements.txt")))];
+    const code = scripts.map((path) => orElse(() => readFileSync(resolve(project.serviceFolder, path), "utf8"), ""));
+    const packages = [...(command.match(/\bpytest\b/) ?? []), ...(code.join("\n").match(KNOWN_IMPORT) ?? [])];
+    return { venv: match[1], lists: lists.flatMap((list) => list ?? []), packages: [...new Set(packages)] };
+  });
+}
