@@ -122,6 +122,8 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     await preparation.install(reaper, target, options);
   };
   const [servers, sandbox] = await settleAll([starting, Sandbox.open(reaper, target, options, install)]);
+  // Without a sandbox, it has not run yet.
+  await install();
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),

@@ -11,9 +11,10 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
+import { RUN_MARKS } from "../core/own-files.ts";
 import { removedAtEnd } from "./removed-at-end.ts";
 
-const CLAIM_FILE = "writing";
+const CLAIM_FILE = RUN_MARKS.claim;
 /** Another try is needed only if an owner releases the directory at the same moment. */
 const TRIES_MAX = 20;
 
@@ -49,7 +50,7 @@ export class ReportDirectory implements AsyncDisposable {
 }
 
 /** Marks the logs of a run, because the directory may be a project that has a folder "logs" of its own. */
-const LOGS_MARK = ".idemproof";
+const LOGS_MARK = RUN_MARKS.logs;
 
 /** Makes the folder for the logs of a run. The next run in the same directory may remove it. */
 export async function makeLogs(logs: string): Promise<void> {

@@ -53,7 +53,9 @@ export function folderStores({ folder, names, otherServers }: Places, options: O
   const skipped = [reports, copiedReports, realOf("/dev/stdout"), realOf("/dev/stderr"), scratch ?? ""];
   return [
     ...inScratch,
-    ...(copy ? ownFolder("project", new DataFiles(copy.root, skipped, folder.path), scratch, options) : []),
+    ...(copy
+      ? ownFolder("project", new DataFiles(copy.root, skipped, folder.path, copy.madeMs), scratch, options)
+      : []),
     ...(copy?.writesOriginal === false ? [] : [usersFolder(new DataFiles(original, skipped), options)]),
   ];
 }

@@ -52,7 +52,7 @@ export async function readNote(file: string): Promise<unknown> {
 
 export async function writeNote(reaper: Reaper, file: string, note: unknown): Promise<void> {
   await cache(reaper, file, async (directory) => {
-    await writeFile(join(directory, "note"), JSON.stringify(note));
+    await writeFile(join(directory, "note"), JSON.stringify(note), { mode: 0o600 });
     return join(directory, "note");
   });
   await removeLeastUsed(dirname(file), ".json", NOTES_MAX);

@@ -16,8 +16,13 @@ export type CopyEntries = ReadonlyMap<string, CopyEntry>;
 /** Each environment makes its own caches and logs. They often hold the path of their copy, or a port. */
 const OF_ENVIRONMENT = /\/(__pycache__|node_modules\/\.cache|[a-z][^/]*\.(log|pid))$/i;
 
-/** Its own listing does not count as a use. */
-export function entriesIn(base: string, folder = "", entries = new Map<string, CopyEntry>()): CopyEntries {
+/** Its own listing does not count as a use. `isFirst`: nor does any earlier listing. */
+export function entriesIn(
+  base: string,
+  isFirst = false,
+  folder = "",
+  entries = new Map<string, CopyEntry>(),
+): CopyEntries {
   // A process that the migration has left may remove a file meanwhile.
   for (const name of orElse(() => readdirSync(`${base}${folder}`), [])) {
     const path = `${folder}/${name}`;
@@ -25,8 +30,8 @@ export function entriesIn(base: string, folder = "", entries = new Map<string, C
     if (facts === undefined || facts.isSocket()) continue;
     const isUsed = facts.atimeMs > 0;
     if (facts.isDirectory()) {
-      entriesIn(base, path, entries.set(path, { kind: "folder", stamp: "", isUsed }));
-      orElse(() => utimesSync(base + path, 0, facts.mtime), undefined);
+      entriesIn(base, isFirst, path, entries.set(path, { kind: "folder", stamp: "", isUsed }));
+      orElse(() => utimesSync(base + path, isFirst ? 0 : facts.atime, facts.mtime), undefined);
     } else {
       const stamp = `${facts.ctimeMs} ${facts.mtimeMs} ${facts.size}`;
       entries.set(path, { kind: facts.isSymbolicLink() ? "link" : "file", stamp, isUsed });

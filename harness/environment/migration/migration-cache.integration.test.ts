@@ -1,7 +1,9 @@
+import { spawnSync } from "node:child_process";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { redirectWarnings } from "../../core/warning.ts";
+import { PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { STORES } from "../../stores/list.ts";
 import { readTarget } from "../../target-file/target-file.ts";
@@ -75,6 +77,7 @@ test("a slow migration is reused until something changes that it has used", asyn
   await write("server.mjs", `${await readFile(join(folder, "server.mjs"), "utf8")}\n// other code`);
   await mkdir(join(folder, "reports"));
   await write("smoke.routes.yaml", "");
+  vi.stubEnv("TICKET_OF_TODAY", "7");
   expect(await start()).toBe("one+far");
 
   await write("migrations/1", "uno");
@@ -86,7 +89,7 @@ test("a slow migration is reused until something changes that it has used", asyn
   expect(await start()).toBe("uno+FAR!");
   vi.stubEnv("FLAVOUR", " strict");
   expect([await start(), await start()]).toEqual(["uno+FAR strict!", "uno+FAR strict"]);
-  expect(warnings.at(-1)).toMatch(/^the migration runs again, .* only one of the two runs has: FLAVOUR$/);
+  expect(warnings.at(-1)).toMatch(/^the migration runs again, .* the variable FLAVOUR, /);
 });
 
 test("a package or an editable library that changes but keeps its size is migrated again", async () => {
@@ -131,4 +134,35 @@ test("a migration at the start is cloned and reused, but not for other code", as
 test("a start that stores its own port is not cloned", async () => {
   const start = starter({ SLOW_MS: "9500", AT_START: "1", STORES_PORT: "1" }, { readyMs: 60_000 });
   expect(await start(2)).toBe("one! one!");
+});
+
+test("a new migration runs, also in a folder `reports`, and where the file system keeps no access times", async () => {
+  await mkdir(join(outside, "tmp"));
+  // On ext4, this attribute acts like a mount with `noatime`. Elsewhere, the test still covers the folder.
+  spawnSync("chattr", ["+A", join(outside, "tmp")]);
+  vi.stubEnv("TMPDIR", join(outside, "tmp"));
+  await write("generated", "old");
+  const start = starter({ SLOW_MS: "2100" }, { migrate: "rm generated && node migrate.mjs" });
+  await write(
+    "migrate.mjs",
+    MIGRATE.replace('("migrations")', '("migrations", { recursive: true }).filter((name) => name !== "reports")'),
+  );
+  expect([await start(), await start()]).toEqual(["one!", "one"]);
+  await mkdir(join(folder, "migrations/reports"));
+  await write("migrations/reports/2", "two");
+  expect(await start()).toBe("one+two!");
+});
+
+test("a service that migrates PostgreSQL at its start is cloned without a second start", async () => {
+  await write(
+    "server.mjs",
+    `import { createServer } from "node:http";
+import pg from "${join(PROJECT, "node_modules/pg/lib/index.js")}";
+const db = new pg.Client(process.env.DB);
+await db.connect();
+const migrate = "create table made as select random() as at from pg_sleep(8.2)";
+const schema = await db.query("table made").then(() => "found", () => db.query(migrate).then(() => "made"));
+createServer(async (_, response) => response.end(JSON.stringify({ schema, ...(await db.query("table made")).rows[0] }))).listen(process.env.PORT, "127.0.0.1");`,
+  );
+  expect(await starter({ DB: "${postgres}" }, { readyMs: 60_000 })(2)).toBe("made! found");
 });

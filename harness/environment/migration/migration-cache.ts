@@ -13,7 +13,7 @@ import { sayOnce } from "../sandbox/say-once.ts";
 import { cachedFileOf, hasArchives, isUnpacked, pack, readNote, writeNote } from "./archives.ts";
 import { type CopyEntries, entriesIn } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
-import { pathsNamedBy, programsIn, stampOfTree, treeAround } from "./outside-code.ts";
+import { isByproduct, pathsNamedBy, programsIn, stampOfTree, treeAround } from "./outside-code.ts";
 import { cacheScope, digestOfTree, withoutRoot, withRoot } from "./portable-inputs.ts";
 import {
   type CopyUse,
@@ -23,6 +23,7 @@ import {
   makeStateFolder,
   partsOf,
 } from "./saved-state.ts";
+import { changedVariable, variableDigests } from "./shell-variables.ts";
 import {
   changedSince,
   digestOfUsed,
@@ -34,10 +35,6 @@ import {
 
 /** A shorter migration is not worth the search for its inputs. */
 const SLOW_MS = 2_000;
-const NAMES_MAX = 5;
-/** They describe a terminal, a job of CI, or Idemproof, and differ between two equal runs. */
-const PASSING_VARIABLE =
-  /^(_|OLDPWD|PWD|SHLVL|COLUMNS|LINES|INIT_CWD|NO_COLOR|FORCE_COLOR|WINDOWID|TMUX.*|I?TERM.*|(npm|SSH|XDG|VSCODE|GITHUB|RUNNER|ACTIONS|CI|CIRCLE|BUILDKITE|IDEMPROOF)_.*)$/;
 
 export class MigrationCache {
   readonly #reaper: Reaper;
@@ -48,6 +45,7 @@ export class MigrationCache {
   readonly #before: CopyEntries | undefined;
   readonly #scope = cacheScope();
   #archiveOfInputs: string | undefined;
+  #changedVariable: string | undefined;
 
   /** Call it before the command runs. */
   constructor(reaper: Reaper, options: MigrationOptions, command: string) {
@@ -55,10 +53,10 @@ export class MigrationCache {
     this.#options = options;
     this.#command = command;
     this.#inputs = migrationOf(options.start)?.inputs;
-    this.#before = options.sandbox?.copy ? entriesIn(options.sandbox.copy.base) : undefined;
+    this.#before = options.sandbox?.copy ? entriesIn(options.sandbox.copy.base, true) : undefined;
   }
 
-  /** Call it once, after the command. Undefined: there is no copy. */
+  /** Call it after the command. Undefined: there is no copy. */
   useOfCopy(): CopyUse | undefined {
     const base = this.#options.sandbox?.copy?.base;
     return base && this.#before ? { before: this.#before, after: entriesIn(base) } : undefined;
@@ -100,16 +98,14 @@ export class MigrationCache {
     const copy = this.#options.sandbox?.copy;
     if (this.#inputs || !copy) return;
     const note = this.#noteOfInputs(copy);
-    const [last, now] = [await readNote(this.#noteOfVariables(copy)), Object.keys(lastingVariables())];
     // The archives under this name are those of another project.
-    if (last === undefined && this.#scope === undefined) return;
-    const before: readonly string[] = Array.isArray(last) ? last : now;
-    const names = [...now, ...before].filter((name) => now.includes(name) !== before.includes(name));
-    const reason = existsSync(note)
-      ? "a file or a package that it uses has changed"
-      : names.length > 0 && this.#scope === undefined
-        ? `it may read a variable that only one of the two runs has: ${escaped(names.slice(0, NAMES_MAX).join(", "))}`
-        : "a key of `start`, the value of a variable, or the date has changed";
+    if (!existsSync(this.#noteOfProject(copy)) && this.#scope === undefined) return;
+    const reason =
+      this.#changedVariable !== undefined
+        ? `it may read the variable ${escaped(this.#changedVariable)}, which has changed in your shell`
+        : existsSync(note)
+          ? "a file or a package that it uses has changed"
+          : "a key of `start` or the date has changed";
     const advice = this.#scope === undefined ? "" : ". With start.migrate.inputs, only the files that you name count";
     if (await hasArchives(dirname(note))) sayOnce(`the migration runs again, because ${reason}${advice}`);
   }
@@ -131,10 +127,18 @@ export class MigrationCache {
   async #archiveOfNote(copy: ProjectCopy): Promise<string | undefined> {
     const noted = (await readNote(this.#noteOfInputs(copy))) as UsedInputs | undefined;
     if (noted === undefined || (noted.onlyAt ?? copy.root) !== copy.root) return undefined;
-    return this.#archiveOfUsed(
-      withPaths(noted, (path) => withRoot(path, copy.root)),
-      copy,
-    );
+    const used = withPaths(noted, (path) => withRoot(path, copy.root));
+    const archive = await this.#archiveOfUsed(used, copy);
+    if (used.variables === undefined || !existsSync(archive)) return archive;
+    this.#changedVariable = changedVariable(used.variables, variableDigests(), {
+      settings: JSON.stringify([this.#command, this.#options.start.files, this.#options.start.beside]),
+      files: used.files,
+      project: [...(this.#before ?? [])].flatMap(([path, { kind }]) =>
+        kind === "file" && !isByproduct(path) ? path : [],
+      ),
+      trees: [...used.trees, ...this.#outsideCode(copy)],
+    });
+    return this.#changedVariable === undefined ? archive : undefined;
   }
 
   async #unchangedArchive(inputs: readonly string[], folder: string): Promise<string> {
@@ -150,6 +154,7 @@ export class MigrationCache {
     const used = {
       ...usedInputsOf(use, copy, pathsNamedBy(this.#command, this.#options.start)),
       ...(hasProjectChanges(folder) && { onlyAt: copy.root }),
+      ...(this.#scope === undefined && { variables: variableDigests() }),
     };
     const archive = await this.#archiveOfUsed(used, copy);
     const changed = changedSince([...used.files, ...used.trees, ...this.#outsideCode(copy)], copy.beganMs);
@@ -159,7 +164,7 @@ export class MigrationCache {
       this.#noteOfInputs(copy),
       withPaths(used, (path) => withoutRoot(path, copy.root)),
     );
-    await writeNote(this.#reaper, this.#noteOfVariables(copy), Object.keys(lastingVariables()));
+    await writeNote(this.#reaper, this.#noteOfProject(copy), true);
     return archive;
   }
 
@@ -172,7 +177,7 @@ export class MigrationCache {
     const { file } = this.#options;
     const [note, code, entries] = [this.#noteOfInputs(copy), this.#outsideCode(copy), this.#before ?? new Map()];
     if (this.#scope === undefined)
-      return cachedFileOf(file.name, [note, code.map(stampOfTree), await digestOfUsed(used, entries)]);
+      return cachedFileOf(file.name, [note, used.variables, code.map(stampOfTree), await digestOfUsed(used, entries)]);
     return cachedFileOf(file.name, [
       basename(note),
       used.onlyAt,
@@ -186,20 +191,17 @@ export class MigrationCache {
     return [...new Set([...named.map(treeAround), ...programsIn(this.#command)])];
   }
 
-  /** A migration may read any variable, and may make rows or partitions for today. */
+  /** A migration may make rows or partitions for today. */
   #noteOfInputs({ directory, root }: ProjectCopy): string {
-    const place =
-      this.#scope === undefined
-        ? [directory, Object.entries(lastingVariables()).sort()]
-        : [withoutRoot(directory, root), this.#scope];
+    const place = this.#scope === undefined ? [directory] : [withoutRoot(directory, root), this.#scope];
     const today = new Date().toISOString().slice(0, 10);
     const { file, start } = this.#options;
     return cachedFileOf(file.name, [...this.#settings, start.beside, ...place, today], "json");
   }
 
-  /** It has only names, because a value may be a secret. */
-  #noteOfVariables({ directory }: ProjectCopy): string {
-    return cachedFileOf(this.#options.file.name, ["variables", directory], "json");
+  /** It exists if the cache has had a result of this project. */
+  #noteOfProject({ directory }: ProjectCopy): string {
+    return cachedFileOf(this.#options.file.name, ["project", directory], "json");
   }
 
   get #settings(): readonly unknown[] {
@@ -212,8 +214,4 @@ export class MigrationCache {
       partsOf(this.#reaper, this.#options).map(({ name, madeFrom }) => [name, madeFrom]),
     ];
   }
-}
-
-function lastingVariables(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !PASSING_VARIABLE.test(name)));
 }

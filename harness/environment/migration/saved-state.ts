@@ -1,6 +1,6 @@
 /** What a migration has made, saved in one folder: the stores, `${scratch}`, and its changes to the copy of the project. */
 import { existsSync } from "node:fs";
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { settleAll } from "../../core/settle-all.ts";
 import type { TargetFile } from "../../model/target/target.ts";
@@ -56,6 +56,22 @@ export async function saveState(reaper: Reaper, options: MigrationOptions, use: 
   await writeFile(list, written.map((path) => `.${path}\0`).join(""));
   await tar(reaper, ["-cf", join(folder, WRITTEN), "--no-recursion", "--null", "-T", list], base, logOf(options));
   return folder;
+}
+
+/**
+ * As `saveState`, for a service that is only paused. Null: it has to stop. That includes a service that has written files,
+ * because one of them may be a lock that it removes at its end.
+ */
+export async function saveLiveState(reaper: Reaper, options: MigrationOptions, use: CopyUse): Promise<string | null> {
+  const { scratch } = options.names;
+  const changes = [...differing(use.before, use.after), ...differing(use.after, use.before)];
+  if (changes.length > 0 || (scratch !== undefined && (await readdir(scratch)).length > 0)) return null;
+  const folder = await makeStateFolder(reaper);
+  for (const { name, save, saveLive } of partsOf(reaper, options)) {
+    if (name === "scratch") await save(join(folder, name));
+    else if (!(await saveLive?.(join(folder, name)))) return null;
+  }
+  return (await ownAddressIn(reaper, options, folder)) === null ? folder : null;
 }
 
 export async function restoreState(reaper: Reaper, options: MigrationOptions, folder: string): Promise<void> {

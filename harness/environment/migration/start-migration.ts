@@ -1,6 +1,6 @@
 /**
- * For a service that migrates at its start. If its first start is slow, the service stops once, so that its stores can be
- * saved. Further environments and later runs then start it on a clone, as a second deployment does.
+ * For a service that migrates at its start. If its first start is slow, its stores are saved while it is paused. Where that
+ * is not possible, it stops once. Further environments and later runs start it on a clone, as a second deployment does.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { warn } from "../../core/warning.ts";
@@ -11,7 +11,7 @@ import type { Worker } from "../replicas/worker.ts";
 import { isShippedFolder } from "../sandbox/copy-extent.ts";
 import { cachedFileOf, readNote, writeNote } from "./archives.ts";
 import { MigrationCache } from "./migration-cache.ts";
-import { type MigrationOptions, ownAddressIn, restoreState, saveState } from "./saved-state.ts";
+import { type MigrationOptions, ownAddressIn, restoreState, saveLiveState, saveState } from "./saved-state.ts";
 
 /** The stop costs one more start, so it must promise to save this much. */
 const GAIN_MS = 8_000;
@@ -54,6 +54,15 @@ export class StartMigration {
     if (hasCalled || firstMs < GAIN_MS || firstMs - Number((await readNote(note)) ?? 0) < GAIN_MS) return;
     options.onStep(`the start took ${Math.round(firstMs / 1000)} s, so its stores are saved for the next starts`);
     await untilIdle(replica, options.signal);
+    const processes = [replica.process, ...workers.map(({ supervised }) => supervised.process)];
+    for (const one of processes) await one.signal("SIGSTOP");
+    const useSoFar = cache.useOfCopy();
+    try {
+      this.#saved = useSoFar ? await saveLiveState(reaper, options, useSoFar) : null;
+    } finally {
+      for (const one of processes) await one.signal("SIGCONT");
+    }
+    if (this.#saved !== null) return cache.keep(this.#saved, useSoFar, firstMs);
     // If the second start fails, the next run leaves the service alone.
     await remember(firstMs);
     await replica.stop();

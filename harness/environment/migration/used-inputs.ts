@@ -7,11 +7,13 @@ import { createHash } from "node:crypto";
 import { basename, dirname } from "node:path";
 import { isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
+import { keepsAccessTimes } from "./access-times.ts";
 import type { CopyEntries } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
 import { filesIn, isByproduct, pathsNamedIn, stampOfTree, treeAround } from "./outside-code.ts";
 import { digestOfTree, withoutRoot } from "./portable-inputs.ts";
 import type { CopyUse } from "./saved-state.ts";
+import { type VariableDigests } from "./shell-variables.ts";
 
 /** All paths are those of the originals. */
 export interface UsedInputs {
@@ -23,6 +25,8 @@ export interface UsedInputs {
   readonly trees: readonly string[];
   /** The result has changes to the project, by their paths, so it serves only a project at this root. */
   readonly onlyAt?: string;
+  /** The variables of the shell in which it ran. */
+  readonly variables?: VariableDigests;
 }
 
 /** They stand for the packages that other packages load. */
@@ -35,10 +39,10 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
   const ofKind = (kind: string) => [...before].flatMap(([path, entry]) => (entry.kind === kind ? path : []));
   const isUsed = (path: string): boolean => after.get(path)?.isUsed ?? true;
   const isInProject = (path: string): boolean => isWithin(path, copy.copied);
-  // The file system keeps no access times, or the commands bypass the copy.
-  const read = ofKind("file").filter(isUsed);
+  // A file that was replaced or removed looks used, and does not show that the commands read from the copy.
+  const read = ofKind("file").filter((path) => isUsed(path) && after.get(path)?.stamp === before.get(path)?.stamp);
   const ofScripts = pathsNamedIn(read.filter((path) => path.endsWith(".sh")));
-  const isBlind = read.length === 0 || [...named, ...ofScripts].some(isInProject);
+  const isBlind = !keepsAccessTimes(copy.base) || read.length === 0 || [...named, ...ofScripts].some(isInProject);
   const listed = new Set(ofKind("folder").filter((path) => isBlind || isUsed(path)));
   // A build tool lists a folder, and reads only the files whose times have changed.
   const mayBeUsed = (path: string): boolean =>

@@ -21,6 +21,7 @@ export interface ProjectCopy extends Copied, Extent {
   readonly venv: string | undefined;
   /** By `Date.now()`. */
   readonly beganMs: number;
+  readonly madeMs: number;
 }
 
 type Variables = Readonly<Record<string, string>>;
@@ -43,7 +44,7 @@ export async function copyProject(reaper: Reaper, target: Target, options: Optio
   const extent = { ...found, copied: [...found.copied, ...(venv === undefined ? [] : [venv])] };
   const base = withoutLinks(await reaper.makeDirectory(COPY_PREFIX));
   const beganMs = Date.now();
-  return { ...extent, ...(await copyInThread({ extent, base }, options)), base, venv, beganMs };
+  return { ...extent, ...(await copyInThread({ extent, base }, options)), base, venv, beganMs, madeMs: Date.now() + 1 };
 }
 
 export function variablesInCopy(env: Variables, { base, copied, directory, root, venv }: ProjectCopy): Variables {

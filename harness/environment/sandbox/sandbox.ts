@@ -25,6 +25,8 @@ export interface ServiceCopy {
   readonly original: string;
   /** `start.sandbox.allow` names a path in `original`. */
   readonly writesOriginal: boolean;
+  /** When the copy was complete, by `Date.now()`. Only the commands of this environment change it later. */
+  readonly madeMs?: number;
 }
 
 const LIST = new Intl.ListFormat("en", { type: "disjunction" });
@@ -96,6 +98,7 @@ export class Sandbox {
       root: base + root,
       targetDirectory: base + targetDirectory,
       original: directory,
+      madeMs: this.copy.madeMs,
       writesOriginal: allowedPaths(this.#allow, directory).some((path) => isWithin(path, [directory])),
     };
   }

@@ -1,6 +1,8 @@
 /** What runs before the replicas start: `install` and `migrate` once for a run, and `prepare` for each environment. */
+
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
+import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -11,6 +13,8 @@ import type { MigrationOptions } from "../migration/saved-state.ts";
 import { SharedMigration } from "../migration/shared-migration.ts";
 import { StartMigration } from "../migration/start-migration.ts";
 import type { Reaper } from "../process/reaper.ts";
+import { sayOnce } from "../sandbox/say-once.ts";
+import { dateBack, whyBuild } from "./built-program.ts";
 import { withConfigFiles } from "./config-files.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
 
@@ -44,25 +48,41 @@ export class Preparation {
   }
 
   /** It runs in the user's folder, so that its downloads serve the next run too. */
-  async install(
-    reaper: Reaper,
-    { file: { start }, directory: base }: Target,
-    options: EnvironmentOptions,
-  ): Promise<void> {
+  async install(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<void> {
+    const {
+      file: { start },
+      directory: base,
+    } = target;
     if (start === undefined) return;
     const directory = resolve(base, start.directory ?? ".");
-    this.#installed ??= install(reaper, { ...options, start, directory, names: {} });
+    this.#installed ??= installUnlessBuilt(reaper, target, { ...options, start, directory, names: {} });
     await this.#installed;
   }
 
   async apply(reaper: Reaper, given: MigrationOptions, onMigrated?: () => Promise<void>): Promise<void> {
-    this.#installed ??= install(reaper, given);
-    await this.#installed;
     const options = { ...given, names: await withConfigFiles(reaper, given.start, given.names) };
     await this.#migration.apply(reaper, options);
     await onMigrated?.();
     await runStep(reaper, options, "prepare", options.start.prepare);
   }
+}
+
+async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepOptions): Promise<void> {
+  const {
+    start: { built, install: command },
+    directory,
+  } = options;
+  if (built === undefined || command === undefined) return install(reaper, options);
+  const reason = whyBuild(target, built);
+  if (reason === null) return sayOnce(escaped(`start.install is skipped, because ${built} is newer than its sources`));
+  sayOnce(escaped(`start.install runs, because ${reason}`));
+  const [program, beganMs] = [resolve(directory, built), Date.now()];
+  await install(reaper, options).catch((error: unknown) => {
+    // A build that fails may leave a part of its result.
+    dateBack(program, 0);
+    throw error;
+  });
+  dateBack(program, beganMs);
 }
 
 /** It gets no variable that belongs to one environment, and no sandbox, because it downloads packages. */

@@ -92,6 +92,18 @@ export function deployedCommands(files: ProjectFiles): readonly string[] {
   return [/^web:\s*(.+)/m.exec(files.text("Procfile"))?.[1] ?? "", imageWords(files).join(" ")].filter(Boolean);
 }
 
+/** A project for Node.js whose only start script is `dev` gets its deployed command as the script `start`. */
+export function withDeployedStart(scripts: Readonly<Record<string, string>>, files: ProjectFiles) {
+  if (!("dev" in scripts) || ["start:prod", "start", "serve"].some((name) => name in scripts)) return scripts;
+  const start = deployedCommands(files).find((command) => {
+    const [, path = "", name = ""] = /^(?:node ([\w.][\w./-]*)|npm run ([\w:-]+))$/.exec(command) ?? [];
+    // An image may keep the files in other folders.
+    const isBuilt = /^(\.\/)?(dist|build)\//.test(path) && "build" in scripts;
+    return name in scripts || isBuilt || (path !== "" && files.has(path));
+  });
+  return start === undefined ? scripts : { ...scripts, start };
+}
+
 function imageWords(files: ProjectFiles): readonly string[] {
   const text = files.text(files.paths.find((path) => /^dockerfile$/i.test(path)) ?? "");
   const lines = text.replaceAll(/\\\r?\n/g, " ").split("\n");

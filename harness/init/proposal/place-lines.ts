@@ -12,6 +12,7 @@ const ORDER = [
   "compose",
   "sandbox",
   "install",
+  "built",
   "migrate",
   "prepare",
   "files",
@@ -35,6 +36,9 @@ export function placeLines({ place, reasons = {}, workers = [], own }: Given): r
             .trimEnd()
             .split("\n")
         : entries({ [name]: value });
+      // At the end of a long line, a reader would miss the comment on a mock.
+      if (path === "dependencies/" && isMap(value) && "key" in value && reasons[at] !== undefined)
+        return below(name, [...entries(withoutKey(value)), comment(reasons[at]), ...entries({ key: value["key"] })]);
       return [`${first}${reasons[at] === undefined ? "" : ` ${comment(reasons[at])}`}`, ...rest];
     });
   const start = mapIn(place, ["start"]);
@@ -43,6 +47,10 @@ export function placeLines({ place, reasons = {}, workers = [], own }: Given): r
     ...linesOf({ ...place, ...("start" in place && { start: ordered }) }, ""),
     ...(workers.length === 0 || own?.["work"] !== undefined ? [] : workLines(workers)),
   ];
+}
+
+function withoutKey({ key: _, ...rest }: Written): Written {
+  return rest;
 }
 
 function workLines(workers: readonly string[]): readonly string[] {

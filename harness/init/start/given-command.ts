@@ -9,6 +9,7 @@ import { MONGO } from "../project/databases/mongo-server.ts";
 import { type Project, projectsIn, startOf } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";
 import { riskyScriptIn } from "../project/stacks/package-scripts.ts";
+import { buildFor } from "./given-program.ts";
 import type { Service } from "./service.ts";
 
 const SQL_STORES = ["postgres", "mysql", "sqlite"];
@@ -34,7 +35,8 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
   const isOtherStore = theirs.length > 0 && ours.some((one) => !theirs.includes(one));
   if (found.problem !== undefined || isOtherStore) return plain;
   const folder = relative(".", project.files.directory);
-  const { install, beside: _, command: whole, files, ...steps } = found.steps;
+  const { install: proposed, beside: _, command: whole, files, ...steps } = found.steps;
+  const { install, built, note } = buildFor(command, proposed as string | undefined, project);
   const others = Object.entries(mapIn(found.steps, ["beside"])).filter(
     ([name]) => SERVERS.includes(name) || worker === undefined,
   );
@@ -43,7 +45,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
       pairs.flatMap(([name, step]) => (step ? [[name, folder === "" ? step : `cd '${folder}' && { ${step}; }`]] : [])),
     );
   // It would run outside the sandbox, and the user has not asked for it.
-  const risky = riskyScriptIn(project.files, String(install ?? ""));
+  const risky = riskyScriptIn(project.files, install ?? "");
   // The start would wait for a broker that is not installed, or that the service does not use.
   const hasOwnBroker = found.variables.some(
     ({ name, value }) => value === KAFKA_ADDRESS && env.some((line) => line.startsWith(`${name}=`)),
@@ -54,6 +56,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     ...plain,
     steps: {
       ...inFolder(Object.entries({ install: risky === undefined && install, ...steps })),
+      ...(risky === undefined && { built }),
       command: whole,
       ...(others.length > 0 && { beside: inFolder(others) }),
       files,
@@ -65,7 +68,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     workers: others.map(([name]) => name).filter((name) => !SERVERS.includes(name)),
     notes:
       risky === undefined
-        ? []
+        ? [note ?? []].flat()
         : [`the file has no start.install, because the script ${risky} would run outside the sandbox`],
     plain,
   };

@@ -22,6 +22,7 @@ export const READY_MS = 120_000;
 const NPM_NOTIFIER = "npm_config_update_notifier";
 const REASONS = {
   [`start/env/${NPM_NOTIFIER}`]: "or the sandbox would block npm's search for updates",
+  "start/built": "install runs only if a source is newer than this file",
   "start/readyMs": "for a slow start",
   "start/sandbox": "keeps each command except install from your own servers and files",
   "start/env/DATABASE_URL": "the address of a new database in each run",

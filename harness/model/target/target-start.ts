@@ -38,6 +38,13 @@ export const start = z.strictObject({
     .optional()
     .describe("The folder in which the commands run, relative to this file. Default: the folder of this file"),
   install: command.optional().describe("A command that runs first, once for each run, such as a build"),
+  built: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "The file that `install` builds, such as target/app.jar. A run skips `install` while this file is newer than the sources",
+    ),
   migrate: z
     .union([command, migrate])
     .optional()

@@ -22,17 +22,19 @@ export class DataFiles implements Disposable {
   /** The files that were there at the start. */
   readonly first: readonly string[];
   readonly #base: string;
+  readonly #copiedMs: number;
   readonly #watch: FolderWatch;
   /** Such a file as `mail.log` may hold effects. It is a log if the service wrote to it before any request. */
   readonly #logs: ReadonlySet<string>;
   #lookedMs = Date.now();
 
-  /** Names are relative to `base`. */
-  constructor(root: string, skipped: readonly string[], base = root) {
+  /** Names are relative to `base`. `copiedMs`: when the copy of a project was complete. */
+  constructor(root: string, skipped: readonly string[], base = root, copiedMs = 0) {
+    this.#copiedMs = copiedMs;
     this.#base = realpathSync.native(base);
     this.#watch = new FolderWatch(realpathSync.native(root), skipped);
     const all = this.#watch.beginWithAll();
-    this.#logs = new Set(all.filter((path) => MAY_BE_LOG.test(this.nameOf(path)) && isWrittenInRun(path)));
+    this.#logs = new Set(all.filter((path) => MAY_BE_LOG.test(this.nameOf(path)) && this.isWrittenInRun(path)));
     this.first = all.filter((path) => this.#isData(path));
   }
 
@@ -50,6 +52,12 @@ export class DataFiles implements Disposable {
     return this.#watch.changed(sinceMs, true).filter((path) => this.#isData(path));
   }
 
+  /** A new file that came with the copy is a result of `start.install` or the output of a run, and not data of the service. */
+  isWrittenInRun(path: string): boolean {
+    const { size = 0, mtimeMs = 0, ctimeMs = 0 } = statOf(path) ?? {};
+    return size > 0 && mtimeMs >= performance.timeOrigin && ctimeMs > this.#copiedMs;
+  }
+
   nameOf(path: string): string {
     return relative(this.#base, path).replaceAll(sep, "/");
   }
@@ -61,10 +69,4 @@ export class DataFiles implements Disposable {
   #isData(path: string): boolean {
     return mayBeData(this.nameOf(path)) && !this.#logs.has(path);
   }
-}
-
-/** The copy of a project keeps the times of its files. */
-export function isWrittenInRun(path: string): boolean {
-  const { size = 0, mtimeMs = 0 } = statOf(path) ?? {};
-  return size > 0 && mtimeMs >= performance.timeOrigin;
 }

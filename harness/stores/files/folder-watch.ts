@@ -2,14 +2,16 @@
  * Says which files below one folder may have changed. The system reports the changes, so the cost after the start does not
  * depend on the size of the project. It follows no links.
  */
+
 import { type Dirent, existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:fs";
-import { basename, join, sep } from "node:path";
+import { basename, dirname, join, sep } from "node:path";
+import { isRunFolder, RUN_MARKS } from "../../core/own-files.ts";
 
 /** Programs and tools keep their own files there. */
 const FOREIGN =
   /^(node_modules|bower_components|vendor|site-packages|__pycache__|\.(git|hg|svn|idea|vscode|gradle|next|nuxt|turbo|yarn|pnpm-store|tox))$/;
-/** They mark a virtualenv, the cache of a tool, and a report of Idemproof. */
-const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG", "history.ndjson"];
+/** They mark a virtualenv, and the cache of a tool. */
+const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG"];
 /** Most files of a project. The first walk saves the time to look at them. */
 export const CODE = /\.([cm]?[jt]sx?|map|py|rb|go|rs|java|class|kt|cs|php|vue|s?css)$/;
 /** Limits for the first walk, which takes the highest folders first. */
@@ -65,8 +67,12 @@ export class FolderWatch implements Disposable {
       for (const { name } of entriesOf(folder))
         if ((statOf(join(folder, name))?.ctimeMs ?? 0) >= sinceMs) touched.add(join(folder, name));
     }
+    // Another run may have made a watched folder its report directory.
+    const marked = [...touched].filter((path) => [RUN_MARKS.claim, RUN_MARKS.history].includes(basename(path)));
+    const ofRuns = marked.map(dirname).filter((folder) => folder !== this.#root && isRunFolder(folder));
+    for (const folder of ofRuns) this.#close(folder);
     return [...touched].flatMap((path) => {
-      if (this.#skipped.includes(path)) return [];
+      if (this.#skipped.includes(path) || ofRuns.some((folder) => path.startsWith(`${folder}${sep}`))) return [];
       const found = statOf(path);
       const known = this.#watchers.get(path);
       // A folder that was removed and made again may have its old inode.
@@ -160,5 +166,9 @@ function entriesOf(folder: string): readonly Dirent[] {
 }
 
 function isForeign(folder: string): boolean {
-  return FOREIGN.test(basename(folder)) || FOREIGN_SIGNS.some((name) => existsSync(join(folder, name)));
+  return (
+    FOREIGN.test(basename(folder)) ||
+    isRunFolder(folder) ||
+    FOREIGN_SIGNS.some((name) => existsSync(join(folder, name)))
+  );
 }

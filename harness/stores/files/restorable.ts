@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { editedRows, type JoinedTables, NO_TABLES, tablesOf } from "../restoring.ts";
-import { type DataFiles, isWrittenInRun } from "./data-files.ts";
+import type { DataFiles } from "./data-files.ts";
 import { FileOwners } from "./file-owners.ts";
 import { bytesOf } from "./file-reader.ts";
 import { CODE, isOutOfReach, statOf } from "./folder-watch.ts";
@@ -48,7 +48,7 @@ export class RestorableFolder implements RestorableStore {
       const file = this.#load(path, room);
       if (file === null) continue;
       room -= file.bytes.length;
-      if (CODE.test(path) || !isWrittenInRun(path)) this.#project.set(path, { ...file, parts: [] });
+      if (CODE.test(path) || !watch.isWrittenInRun(path)) this.#project.set(path, { ...file, parts: [] });
       else this.#files.set(path, { ...file, parts: partsOf(watch.nameOf(path), file.bytes) });
     }
   }

@@ -4,11 +4,12 @@
  *
  * The reaper starts the binaries, not the package. So they end with Idemproof, however it ends.
  */
+
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { unlessAborted } from "../../environment/abort.ts";
 import { type ClusterMaker, ClusterTemplate } from "../../environment/databases/cluster-template.ts";
-import { folderSnapshots } from "../../environment/databases/snapshots.ts";
+import { folderSnapshots, tar } from "../../environment/databases/snapshots.ts";
 import { checkPostgres } from "../../environment/machine/platform.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
 import type { Owner } from "../../environment/process/reaper-messages.ts";
@@ -16,6 +17,7 @@ import { restartable } from "../../environment/restartable.ts";
 import { startOnFreePort } from "../../environment/start/start-on-free-port.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
 import { CERTIFICATE_FILES, tlsOf, writeCertificate } from "./certificate.ts";
+import { copyWhileRunning } from "./live-snapshot.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { PostgresSession } from "./session.ts";
 import { argumentsFor, type Settings } from "./settings.ts";
@@ -55,8 +57,11 @@ export async function embeddedPostgres(
     check: () => createDatabase(port, cluster),
   });
   // SIGINT is the fast shutdown: it ends the sessions and writes a checkpoint.
-  const snapshots = folderSnapshots(reaper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });
+  const stopping = folderSnapshots(reaper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });
   const url = `postgres://postgres@127.0.0.1:${port}/idemproof`;
+  const saveLive = (file: string) =>
+    copyWhileRunning(url, () => tar(reaper, ["-cf", file, "--exclude=postmaster.pid", "."], cluster.data, cluster.log));
+  const snapshots = { ...stopping, saveLive };
   return { url, password: "unused", tls: tlsOf(cluster.data), mayBeKilled: true, ended, snapshots };
 }
 

@@ -15,14 +15,16 @@ interface SavingServer {
 
 export function redisSnapshots({ url, version, folder, reload }: SavingServer): Snapshots {
   const dump = join(folder, "dump.rdb");
+  const save = async (file: string): Promise<void> => {
+    // Without compression, so that a stored address can be found.
+    const response = await ask(url, ["CONFIG SET rdbcompression no", "SAVE"]);
+    if (/^-/m.test(response)) throw new Error(`Redis did not save its keys: ${response}`);
+    await copyFile(dump, file);
+  };
   return {
     madeFrom: [version],
-    async save(file) {
-      // Without compression, so that a stored address can be found.
-      const response = await ask(url, ["CONFIG SET rdbcompression no", "SAVE"]);
-      if (/^-/m.test(response)) throw new Error(`Redis did not save its keys: ${response}`);
-      await copyFile(dump, file);
-    },
+    save,
+    saveLive: (file) => save(file).then(() => true),
     async restore(file) {
       await copyFile(file, dump);
       await reload();

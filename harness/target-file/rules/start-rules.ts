@@ -2,6 +2,7 @@
 
 import { isMap } from "../../core/json.ts";
 import { nearestName } from "../../core/nearest-name.ts";
+import { start as startSchema } from "../../model/target/target-start.ts";
 import { takesOnlyMessages } from "../deliveries.ts";
 import { type Json, valueIn } from "../file-value.ts";
 import { found, type Mistake } from "../mistake.ts";
@@ -40,8 +41,10 @@ function isConsumer(file: Json): boolean {
 function ready(file: Json): readonly Mistake[] {
   const { start } = file;
   if (!isMap(start) || start["ready"] !== undefined || isConsumer(file)) return [];
-  if (Object.keys(start).some((name) => nearestName(name, ["ready"]) !== undefined)) return [];
-  const problem = "found no `ready`, expected a request that gets a 2xx from a replica, such as GET /health";
+  const isMisspelt = (name: string) => !(name in startSchema.shape) && nearestName(name, ["ready"]) !== undefined;
+  if (Object.keys(start).some(isMisspelt)) return [];
+  const problem =
+    "found no `ready`, expected a request that gets a 2xx from a replica, such as GET /health. `idemproof init` with this file finds one";
   return [{ path: ["start"], isName: true, problem }];
 }
 

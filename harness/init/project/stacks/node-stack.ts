@@ -4,9 +4,10 @@ import { isMap, parseJson } from "../../../core/json.ts";
 import { ranked } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { schemaScript } from "../databases/sql-files.ts";
-import { nodeCommands } from "../documented-commands.ts";
+import { nodeCommands, withDeployedStart } from "../documented-commands.ts";
 import { hasFixedRedis, NODE_REDIS_FILES } from "../settings/hooks.ts";
 import { rateLimitHook } from "../settings/rate-limiters.ts";
+import { compiledStart } from "./compiled-start.ts";
 import { isBuildStep, onlyPrints, withoutSecrets } from "./package-scripts.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
 import { usesPrisma, withoutIdleDrivers } from "./used-packages.ts";
@@ -41,7 +42,7 @@ const STARTS_BUILD = /^(\S+) start\b/;
 export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | null {
   const manifest = parseJson(files.text("package.json"));
   const { scripts: listed, main, type, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
-  const scripts = (isMap(listed) ? listed : {}) as Scripts;
+  const scripts = withDeployedStart((isMap(listed) ? listed : {}) as Scripts, files);
   const packages = Object.keys(Object.assign({}, dependencies, devDependencies));
   const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
   const isPackaged = isLastResort && "start" in scripts && !FRONT_END.test(`${scripts["start"]}`);
@@ -57,13 +58,15 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
   const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
   const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
   // Node.js ends if the file of this option is missing.
-  const command = onFreePort(steps.at(-1) ?? "")
+  const scripted = onFreePort(steps.at(-1) ?? "")
     .replace(/ --env-file[= ](\S+)/, (all, path) => (files.has(path) ? all : ""))
     .replace(/^node dist\/main(\.js)?$/, (all) =>
       hasCodeBesideSrc(files) ? "node $(ls dist/main.js dist/src/main.js 2>/dev/null | head -1)" : all,
     );
+  const command = compiledStart(scripted, stepsOf("build"), files) ?? scripted;
   const [, program] = STARTS_BUILD.exec(command) ?? [];
   const needsBuild =
+    command !== scripted ||
     /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command) ||
     stepsOf("build").some((step) => step.startsWith(`${program} build`));
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];

@@ -1,0 +1,35 @@
+/** Recognises what Idemproof writes into a project by its contents. A user's file or folder may have the same name. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { orElse } from "./or-else.ts";
+
+/** The files by which a run claims its report directory, marks its logs, and records. */
+export const RUN_MARKS = { claim: "writing", logs: ".idemproof", history: "history.ndjson" };
+
+const CLAIM_LINE = /^\d+ \S+ \d{4}-\S+Z [\da-f-]{36}$/m;
+const OF_RUNS = /\/\.idemproof\/(runs|failures|keep|again)$/;
+
+/** The report directory of any run, also of one that has only begun. */
+export function isRunFolder(folder: string): boolean {
+  const has = (...names: readonly string[]): boolean => existsSync(join(folder, ...names));
+  if (OF_RUNS.test(folder) || has(RUN_MARKS.history) || has("logs", RUN_MARKS.logs)) return true;
+  return has(RUN_MARKS.claim) && CLAIM_LINE.test(textOf(join(folder, RUN_MARKS.claim)));
+}
+
+/** Such as `reports`, unless the user keeps files there too. */
+export function holdsOnlyRuns(folder: string): boolean {
+  const isOfRuns = (name: string): boolean => holdsOnlyRuns(join(folder, name));
+  return isRunFolder(folder) || orElse(() => readdirSync(folder).every(isOfRuns), false);
+}
+
+export function isTargetFile(path: string): boolean {
+  const text = /\.ya?ml$/.test(path) ? textOf(path) : "";
+  return (
+    /(^|")(start|urls)"?:/m.test(text) &&
+    /(^|")(journeys|operations|deliveries|related)"?:|`idemproof init`/m.test(text)
+  );
+}
+
+function textOf(path: string): string {
+  return orElse(() => readFileSync(path, "utf8"), "");
+}

@@ -1,0 +1,28 @@
+/** A mount with `noatime` or `nodiratime`, or an attribute of a folder, hides what a migration has used. */
+import {
+  lstatSync,
+  lutimesSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+
+/** Whether reading a file, listing a folder, and following a link each leave an access time below this folder. */
+export function keepsAccessTimes(base: string): boolean {
+  const folder = mkdtempSync(join(base, "probe-"));
+  try {
+    const [file, link] = [join(folder, "file"), join(folder, "link")];
+    writeFileSync(file, "text");
+    symlinkSync("file", link);
+    for (const path of [folder, file, link]) lutimesSync(path, 0, new Date());
+    readFileSync(link);
+    readdirSync(folder);
+    return [folder, file, link].every((path) => lstatSync(path).atimeMs > 0);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * Which variables of the user's shell a migration may have read. No system records that, so a variable counts if the code
+ * that the migration has used spells its name, or the parts from which a library for settings builds that name.
+ */
+import { hash } from "node:crypto";
+import { readFileSync, statSync } from "node:fs";
+import { delimiter } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import { filesIn } from "./outside-code.ts";
+
+/** By name. A value may be a secret. */
+export type VariableDigests = Readonly<Record<string, string>>;
+
+export interface MigrationCode {
+  /** The keys of `start`. */
+  readonly settings: string;
+  /** The files of the project that it has used. */
+  readonly files: readonly string[];
+  /** All files of the project. They have the sources of a compiled program. */
+  readonly project: readonly string[];
+  /** Packages and programs. */
+  readonly trees: readonly string[];
+}
+
+/** They describe a terminal, a job of CI, or Idemproof, and differ between two equal runs. */
+const PASSING =
+  /^(_|OLDPWD|PWD|SHLVL|COLUMNS|LINES|INIT_CWD|NODE|EDITOR|(NO_|FORCE_)?COLOR|WINDOWID|TMUX.*|I?TERM.*|(npm|SSH|XDG|VSCODE|GITHUB|RUNNER|ACTIONS|CI|CIRCLE|BUILDKITE|IDEMPROOF)_.*)$/;
+/** Runtimes, drivers, and frameworks read these in code that may be out of sight, so they always count. */
+const OF_RUNTIMES =
+  /^(PATH|HOME|TZ|LANG|CLASSPATH)$|^(PG|PYTHON|RUBY)|_(ENV|OPTS|OPTIONS)$|^(LC|LD|DYLD|NODE|JAVA|DOTNET|ASPNETCORE|BUNDLE|DB|DATABASE|MYSQL|SPRING|QUARKUS|MICRONAUT|FLYWAY|LIQUIBASE|DJANGO|FLASK|RAILS|PRISMA)_/;
+const COMPRESSED = /\.(jar|war|zip|pex|pyz|phar)$/;
+const SOURCE = /\.(java|kts?|scala|go|rs|cs|py|php|properties|ya?ml|toml|conf|xml|sql)$/;
+/** It lists thousands of words, and reads no variable. */
+const LOCK_FILE = /lock(\.json|\.yaml)?$|\/go\.sum$/;
+
+export function variableDigests(): VariableDigests {
+  // npx and npm add these folders. The packages in them count as files.
+  const PATH = (process.env["PATH"] ?? "")
+    .split(delimiter)
+    .filter((one) => !one.includes("node_modules"))
+    .join();
+  const lasting = Object.entries({ ...process.env, PATH }).filter(([name]) => !PASSING.test(name));
+  return Object.fromEntries(lasting.sort().map((pair) => [pair[0], hash("sha256", pair.join("="))]));
+}
+
+/** A variable that differs between the two shells, and that the migration may read. */
+export function changedVariable(
+  before: VariableDigests,
+  now: VariableDigests,
+  code: MigrationCode,
+): string | undefined {
+  const names = Object.keys({ ...before, ...now }).filter((name) => before[name] !== now[name]);
+  if (names.length === 0) return undefined;
+  const isOpaque =
+    [...code.files, ...code.trees].some((path) => COMPRESSED.test(path)) &&
+    !code.project.some((path) => /\.(java|kt|scala)$/.test(path));
+  return (
+    names.find((name) => isOpaque || OF_RUNTIMES.test(name)) ??
+    namedInProject(names, code) ??
+    namedInTrees(names, code.trees)
+  );
+}
+
+function namedInProject(names: readonly string[], { settings, files, project }: MigrationCode): string | undefined {
+  const used = files.filter((path) => !LOCK_FILE.test(path)).map(bytesOf);
+  const programs = used.filter((bytes) => bytes.includes(0));
+  const sources = programs.length === 0 ? [] : project.filter((path) => SOURCE.test(path)).map(bytesOf);
+  const text = [settings, ...used.filter((bytes) => !programs.includes(bytes)), ...sources].join("\n");
+  return names.find((name) => isSpelled(name, text) || programs.some((bytes) => bytes.includes(name)));
+}
+
+/** `SHOP_SEED_SIZE` may be `shop.seed-size`, `shopSeedSize`, any name after "SHOP_", or `seed_size` in a section `shop`. */
+function isSpelled(name: string, text: string): boolean {
+  const words = name.split(/[\W_]+/).filter(Boolean);
+  const has = (pattern: string, flags = "im"): boolean => new RegExp(pattern, flags).test(text);
+  const joined = (some: readonly string[]): string => some.join("[_.:-]{0,2}");
+  if (has(`\\b_*${joined(words)}\\b`)) return true;
+  return words.slice(1).some((_, index) => {
+    const [head, tail] = [joined(words.slice(0, index + 1)), words.slice(index + 1)];
+    if (has(`["'\`^]${head}_+["'\`$%{/]|["'\`}]_${joined(tail)}["'\`]`, "")) return true;
+    const isSection = has(`["'\`\\[]${head}[_.]*["'\`\\]]|^\\s*${head}( *:| +struct\\b| +\\w*(Config|Settings)\\b)`);
+    return isSection && tail.every((word) => has(word));
+  });
+}
+
+function namedInTrees(names: readonly string[], trees: readonly string[]): string | undefined {
+  for (const tree of trees) {
+    for (const { path } of filesIn(tree)) {
+      // A jar beside a tool hides its names.
+      if (path.endsWith(".jar")) return names[0];
+      if (/\.(map|d\.ts)$/.test(path)) continue;
+      const bytes = bytesOf(path);
+      const found = names.find((name) => bytes.includes(name));
+      if (found !== undefined) return found;
+    }
+  }
+  return undefined;
+}
+
+function bytesOf(path: string): Buffer {
+  return orElse(() => statSync(path).isFile(), false) ? readFileSync(path) : Buffer.alloc(0);
+}

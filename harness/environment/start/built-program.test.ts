@@ -1,0 +1,47 @@
+import { mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { readTarget } from "../../target-file/target-file.ts";
+import { dateBack, whyBuild } from "./built-program.ts";
+
+const TARGET = `name: shop
+start: { install: mvn package, command: "java \${port}", ready: GET / }
+journeys: { smoke: { command: node smoke.mjs } }`;
+
+async function builtProject() {
+  const root = await temporaryFiles({ "pom.xml": "", "src/A.java": "", "src/build/a.txt": "", "target/a-1.jar": "" });
+  for (const name of readdirSync(root, { recursive: true, encoding: "utf8" }))
+    utimesSync(join(root, name), 0, name.endsWith(".jar") ? 2_000 : 1_000);
+  writeFileSync(join(root, "shop.yaml"), TARGET);
+  const target = await readTarget(join(root, "shop.yaml"));
+  return { root, reason: () => whyBuild(target, "target/a-*.jar") };
+}
+
+test.each([
+  ["src/A.java", true],
+  ["src/build/a.txt", true],
+  ["pom.xml", true],
+  ["reports/src/B.java", true],
+  ["smoke.mjs", false],
+  ["out-2.txt", false],
+  ["target/classes/A.class", false],
+  ["reports/latest/history.ndjson", false],
+])("a newer %s leads to a build: %s", async (name, isBuilt) => {
+  const { root, reason } = await builtProject();
+  mkdirSync(dirname(join(root, name)), { recursive: true });
+  writeFileSync(join(root, name), "new");
+  expect(reason() !== null).toBe(isBuilt);
+});
+
+test.each(["src/A.java", "target/a-1.jar"])("the removal of %s leads to a build", async (name) => {
+  const { root, reason } = await builtProject();
+  rmSync(join(root, name));
+  expect(reason()).toMatch(/^src is newer|does not exist$/);
+});
+
+test("an edit during a build leads to another build", async () => {
+  const { root, reason } = await builtProject();
+  dateBack(join(root, "target/a-*.jar"), 999_000);
+  expect(reason()).toContain("is newer");
+});

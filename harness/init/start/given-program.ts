@@ -1,0 +1,54 @@
+/** What is left of the build that `init` has found, if `--start` names a built program. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import type { Project } from "../project/project.ts";
+import { scriptsRunBy } from "../project/stacks/package-scripts.ts";
+
+interface Build {
+  readonly install: string | undefined;
+  readonly built?: string;
+  readonly note?: string;
+}
+
+const JAR = /-jar +["']?((?:[\w.-]+\/)*(?:target|build)\/[\w./*-]+\.[jw]ar)/;
+const SCRIPT = /\bnode (?:\S+ )*?((?:[\w.@-]+\/)*(?:dist|build|out)\/[\w./-]+)/;
+const BINARY = /^(?:\w+=\S* +)*(?:exec +)?([\w.-]*\/[\w./-]+)/;
+const GO_SERVER = /^go build (?:-\S+ )?-o \.idemproof\/server \S+( && |$)/;
+const COMPILES = /\b(nest start|ts-node|go run|spring-boot:run|bootRun)\b/;
+
+export function buildFor(command: string, install: string | undefined, { files, stack }: Project): Build {
+  const scripts = scriptsRunBy(files, command)
+    .map(({ text }) => text)
+    .join("\n");
+  const [compiler] = COMPILES.exec(`${command}\n${scripts}`) ?? [];
+  if (compiler !== undefined && !COMPILES.test(stack?.command ?? compiler))
+    return {
+      install,
+      note: `\`${compiler}\` compiles at each start. Without --start, init builds once and starts the result`,
+    };
+  if (install === undefined) return { install };
+  const [, binary = ""] = BINARY.exec(command) ?? [];
+  if (
+    GO_SERVER.test(install) &&
+    !binary.includes(".idemproof") &&
+    orElse(() => readFileSync(binary).includes(0), false)
+  )
+    return {
+      install: install.replace(GO_SERVER, "") || undefined,
+      note: `a run does not build ${binary}: build it after each change, or write that command into start.install`,
+    };
+  // Any further step, such as the download of a broker, has to run.
+  if (!install.endsWith(stack?.install ?? "")) return { install };
+  const [, folder = "."] = /\bcd ([\w./@-]+)/.exec(command) ?? [];
+  const built = programIn(command, folder) ?? programIn(scripts, files.directory);
+  return { install, ...(built !== undefined && { built }) };
+}
+
+function programIn(command: string, folder: string): string | undefined {
+  const [, name] = JAR.exec(command) ?? SCRIPT.exec(command) ?? [];
+  if (name === undefined) return undefined;
+  const path = join(folder, name);
+  if (/\.([cm]?js|[jw]ar)$/.test(path)) return path;
+  return existsSync(join(path, "index.js")) ? join(path, "index.js") : `${path}.js`;
+}

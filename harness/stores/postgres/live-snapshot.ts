@@ -1,0 +1,32 @@
+/**
+ * Saves the folder of a running PostgreSQL. After a checkpoint, its files are complete for as long as the write-ahead log
+ * does not grow. A server starts from such a copy as after a crash that has lost nothing.
+ */
+import { PostgresSession } from "./session.ts";
+
+/** Autovacuum or the background writer may add to the log during one try. */
+const TRIES_MAX = 3;
+/** A start after a crash empties unlogged tables, which another database may have too. An open transaction would be lost. */
+const OBSTACLES = `
+  select from pg_class where relpersistence = 'u'
+  union all select from pg_database where not datistemplate and datname not in ('postgres', current_database())
+  union all select from pg_stat_activity where backend_type = 'client backend' and backend_xid is not null`;
+
+/** False: only a stopped server gives a true copy. */
+export async function copyWhileRunning(url: string, copy: () => Promise<void>): Promise<boolean> {
+  await using session = await PostgresSession.open(`${url}?sslmode=disable`);
+  if ((await session.query(OBSTACLES)).rows.length > 0) return false;
+  const position = async () =>
+    (await session.query<{ at: string }>("select pg_current_wal_insert_lsn() as at")).rows[0]?.at;
+  for (let tries = 0; tries < TRIES_MAX; tries += 1) {
+    await session.query("checkpoint");
+    const before = await position();
+    // tar fails if a file changes while it reads it.
+    const isCopied = await copy().then(
+      () => true,
+      () => false,
+    );
+    if (isCopied && before === (await position())) return true;
+  }
+  return false;
+}
