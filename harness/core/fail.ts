@@ -66,6 +66,8 @@ export class Failure extends Error {
   readonly service: ServiceTrouble | undefined;
   /** The command of `start` that has failed, such as `install`. */
   readonly step: string | undefined;
+  /** The name in `start.beside` of the process that has failed. */
+  readonly worker: string | undefined;
   /** That of the command or replica. Null: a signal ended it. */
   readonly exitCode: number | null | undefined;
   /** The last lines that the service, a command, or a test wrote. */
@@ -92,6 +94,7 @@ export class Failure extends Error {
     this.code = code;
     this.service = options?.service;
     this.step = facts.step;
+    this.worker = facts.worker;
     this.exitCode = facts.exitCode;
     this.log = facts.log && withUserPaths(facts.log);
     this.fix = facts.fix;

@@ -2,17 +2,12 @@
  * The variables of a service that its own test drives. The test expects the behaviour of the code as it is, so the file
  * sets only what the service cannot do without. A failed start or test shows what that is.
  */
-import type { Failure } from "../../core/fail.ts";
-import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
 import { optionalAddresses } from "../project/settings/optional-features.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
-import type { Given } from "../proposal/proposal.ts";
-import { causesOf, changed, type Lead } from "../recovery/lead.ts";
 import type { Service } from "../start/service.ts";
-import { FailedTest } from "./test-run.ts";
 
 const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
 const SWITCH_VALUE = /^(true|false|yes|no|on|off|0|1)$/i;
@@ -21,7 +16,8 @@ const PROVIDERS_MAX = 4;
 
 export function forJourneys(service: Service, options: InitOptions): Service {
   const reads = readVariables(service.project.files);
-  const all = [...service.variables, ...providersOf(service, reads, options)].filter(
+  const providers = providersOf(service, reads, options);
+  const all = [...service.variables, ...providers.needed].filter(
     ({ name }) => !name.startsWith("IDEMPROOF_") && name !== options.recordVariable,
   );
   const isCopied = (one: Variable): boolean => one.isCopied === true && options.envFile === undefined;
@@ -34,20 +30,23 @@ export function forJourneys(service: Service, options: InitOptions): Service {
   return {
     ...service,
     variables: variables.filter((one) => !withheld.includes(one)),
-    withheld: [...(service.withheld ?? []), ...withheld],
+    withheld: [...(service.withheld ?? []), ...providers.optional, ...withheld],
     ...(service.plain && { plain: forJourneys(service.plain, options) }),
   };
 }
 
 /** `--start` says how the service starts, and not whom it calls. This is for a project whose start `init` has not found. */
 function providersOf({ project, variables, plain }: Service, reads: readonly Read[], options: InitOptions) {
-  if (options.start === undefined || plain !== undefined) return [];
+  if (options.start === undefined || plain !== undefined) return { needed: [], optional: [] };
   const all = variablesFor(reads, [], project.stack ?? { libraries: "" }, false).filter(
     ({ name, value }) => value.includes("${dependency.") && !variables.some((one) => one.name === name),
   );
   const named = (options.dependency ?? []).map((line) => `\${dependency.${line.replace(/=.*/s, "")}}`);
   const optional = optionalAddresses(all, reads, [], project.files);
-  return all.filter((one) => (all.length <= PROVIDERS_MAX && !optional.includes(one)) || named.includes(one.value));
+  const needed = all.filter(
+    (one) => (all.length <= PROVIDERS_MAX && !optional.includes(one)) || named.includes(one.value),
+  );
+  return { needed, optional: all.filter((one) => !needed.includes(one)) };
 }
 
 function isNeedless(variable: Variable, reads: readonly Read[]): boolean {
@@ -58,27 +57,7 @@ function isNeedless(variable: Variable, reads: readonly Read[]): boolean {
 }
 
 /** A secret or a shown address that hides no value of the developer. */
-function isMadeUp({ name, value, keepsCallsOff, replaces }: Variable): boolean {
+export function isMadeUp({ name, value, keepsCallsOff, replaces }: Variable): boolean {
   if (replaces !== undefined || name in process.env || value.includes("${") || keepsCallsOff) return false;
   return value.includes(NO_HOST) ? isShownAddress(upperName(name)) : namesSecret(upperName(name));
-}
-
-/** A change stays only if the test then passes, or if the service then starts. */
-export function variableLeads(failure: Failure, given: Given, { variables, withheld }: Service): readonly Lead[] {
-  if (withheld === undefined || failure.step === "install") return [];
-  const test = causesOf(failure).find((one) => one instanceof FailedTest);
-  if (test ? !test.wasRefused : failure.code === "usage") return [];
-  const start = mapIn(given.place, ["start"]);
-  const env = mapIn(start, ["env"]);
-  const added = withheld.filter(({ name }) => !(name in env));
-  const removed = variables.filter((one) => test && isMadeUp(one) && env[one.name] === one.value);
-  const namesOf = (all: readonly Variable[]): string => all.map(({ name }) => name).join(", ");
-  const more = { ...env, ...Object.fromEntries(added.map(({ name, value }) => [name, value])) };
-  const less = Object.fromEntries(Object.entries(env).filter(([name]) => !removed.some((one) => one.name === name)));
-  const changes = [
-    ...(removed.length === 0 ? [] : [changed(given, `without ${namesOf(removed)}`, { ...start, env: less }, "")]),
-    ...(added.length === 0 ? [] : [changed(given, namesOf(added), { ...start, env: more }, "it failed without this")]),
-  ];
-  const isUnsolved = (next: Failure) => test !== undefined || !causesOf(next).some((one) => one instanceof FailedTest);
-  return changes.length === 0 ? [] : [{ subject: test ? "test variables" : "start variables", changes, isUnsolved }];
 }

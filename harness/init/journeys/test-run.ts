@@ -30,8 +30,6 @@ interface Options {
 }
 
 export class FailedTest extends Failure {
-  /** The service responded with an error, so its variables may be the cause. */
-  readonly wasRefused: boolean;
   readonly requests: readonly Recorded[];
   readonly problem: string;
   /** It says what to write into the response of a mock. */
@@ -49,7 +47,6 @@ export class FailedTest extends Failure {
       ...(advice?.lines ?? []),
     ];
     super("not-ready", lines.join("\n  "), { refusal: refused && { status, shown }, log: output });
-    this.wasRefused = refused !== undefined;
     this.requests = requests;
     this.problem = problem;
     this.hasAdvice = advice !== undefined;

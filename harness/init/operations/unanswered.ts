@@ -108,7 +108,7 @@ function unansweredIn(log: readonly Call[]): readonly Call[] {
   return [...new Map(calls.map((call) => [nameOf(call), call])).values()];
 }
 
-function unansweredOf(failure: Failure): Unanswered | undefined {
+export function unansweredOf(failure: Failure): Unanswered | undefined {
   return causesOf(failure).find((one) => one instanceof Unanswered);
 }
 

@@ -12,7 +12,7 @@ import { sqlMigration, sqlSeed } from "./databases/sql-files.ts";
 import { processesOf } from "./processes.ts";
 import { type Assignment, envAssignments } from "./settings/env-files.ts";
 import { isHarmless, upperName } from "./settings/env-values.ts";
-import { optionalAddresses } from "./settings/optional-features.ts";
+import { optionalAddresses, optionalKeys } from "./settings/optional-features.ts";
 import { withEmptyOutsideKeys } from "./settings/outside-keys.ts";
 import { readVariables } from "./settings/read-variables.ts";
 import { hasStripeKey, type Variable, variablesFor } from "./settings/variables.ts";
@@ -127,7 +127,14 @@ export function startOf(
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
   const reads = readVariables(files);
   const all = variablesFor(reads, assignments, { ...stack, hasMongo }, loads);
-  const optional = optionalAddresses(all, reads, assignments, files);
+  const addresses = optionalAddresses(all, reads, assignments, files);
+  const optional = [
+    ...addresses,
+    ...optionalKeys(
+      all.filter((one) => !addresses.includes(one)),
+      files,
+    ),
+  ];
   const found = all.filter((one) => !optional.includes(one));
   const ports = portChanges(files, stack, withValues(stack.env, found));
   const variables = withValues(ports.env, withEmptyOutsideKeys(found, files, stack.libraries));

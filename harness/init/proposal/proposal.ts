@@ -113,6 +113,8 @@ export interface Given {
   readonly isPostgresAssumed?: boolean;
   /** The user has set `DATABASE_URL`, so it stays as it is. */
   readonly isDatabaseUrlGiven?: boolean;
+  /** The variables and the steps of `start` that the user has given. */
+  readonly chosen?: { readonly env: Written; readonly steps: Written };
   /** The names of the processes that work beside the replicas. */
   readonly workers?: readonly string[];
   /** From the options, a curl command, or a document. */

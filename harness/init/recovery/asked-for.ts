@@ -5,13 +5,16 @@ import type { Written } from "../../detect/sample.ts";
 import { TEST_SECRET } from "../../detect/test-values.ts";
 import { valuesFor } from "../guessing/field-values.ts";
 import type { Project } from "../project/project.ts";
-import { madeUpValue, testSecretOf, upperName } from "../project/settings/env-values.ts";
+import { envAssignments } from "../project/settings/env-files.ts";
+import { isHarmless, madeUpValue, namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
 import { type Variable, variablesFor } from "../project/settings/variables.ts";
 import { sqlKindOf } from "../project/stacks/stack.ts";
 
 const COMPLAINT =
   /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|placeholder|\bset the\b/i;
+/** A bug in the code, whose message has the name of any property. */
+const OF_CODE = /Cannot (read|destructure) propert|AssertionError/;
 const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*Field required)/gm;
 const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
 const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
@@ -28,18 +31,26 @@ export function askedVariables(log: string, known: readonly string[], { files, s
   const named = (text.match(NAME) ?? []).map((one) => one.toUpperCase()).filter((one) => !ERROR_CODE.test(one));
   // A library names its own setting, such as `dialect`, and not the variable from which the code takes it.
   const words = lines
-    .filter((line) => COMPLAINT.test(line))
+    .filter((line) => COMPLAINT.test(line) && !OF_CODE.test(line))
     .flatMap((line) => line.toUpperCase().match(/[A-Z]{4,}/g) ?? []);
-  const meant = readVariables(files)
+  const reads = readVariables(files);
+  const meant = reads
     .filter(({ name, fallback }) => fallback === undefined && endingsOf(name).some((one) => words.includes(one)))
     .map(({ name }) => name);
   const drivers = stack ?? { libraries: "" };
-  const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !known.includes(name)));
+  const assigned = envAssignments(files, [], "").filter(({ name, value }) => isHarmless(name, value));
+  // The shell or a default in the code gives such a variable its value.
+  const hasValue = (name: string) =>
+    known.includes(name) ||
+    process.env[name] ||
+    reads.some((one) => one.name === name && one.fallback && !namesSecret(name));
+  const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !hasValue(name)));
   return [...new Set(certain.length > 0 ? certain : likely)].map((name) => {
     if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return { name, value: "${scratch}/app.db" };
     const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
     const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
-    return { name, value: usual?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
+    const own = assigned.find((one) => one.name === name);
+    return { name, value: usual?.value ?? own?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
   });
 }
 

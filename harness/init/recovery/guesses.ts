@@ -19,6 +19,7 @@ import { unseenDatabaseOf } from "../start/database-check.ts";
 import { blockNotes } from "../start/sandbox.ts";
 import type { Service } from "../start/service.ts";
 import { type Change, mayLackTable, outputOf } from "./lead.ts";
+import { errorsOf, namesVariable } from "./named-cause.ts";
 
 export interface Retraction extends Change {
   /** The name of the variable, or the key of `start`. */
@@ -46,19 +47,14 @@ export function retractions(failure: Failure, given: Given, service: Service): r
   return finders.flatMap((find) => find(failure, given, service));
 }
 
-/** Settings often have the name of their variable in small letters. */
-export function namesVariable(text: string, name: string): boolean {
-  return text.split(/\W+/).some((word) => word === name || (name.includes("_") && word.toUpperCase() === name));
-}
-
 /** The client of a third party may refuse an empty key. Its error, or its stack, then names that party. */
 function withOutsideKeys(failure: Failure, given: Given, { variables }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
-  const text = outputOf(failure);
+  const text = errorsOf(failure);
   const words = text.toLowerCase().split(/[\W_]+/);
   const empty = variables.filter(({ name, keepsCallsOff }) => keepsCallsOff && isProposed(given, ["env", name], ""));
   const named = empty.filter(({ name }) => words.includes(partyOf(name)));
-  const names = (named.length === 0 && /api.?key/i.test(text) ? empty : named).map(({ name }) => name);
+  const names = (empty.length === 1 && /api.?key/i.test(text) ? empty : named).map(({ name }) => name);
   if (names.length === 0) return [];
   const env = { ...mapIn(start, ["env"]), ...Object.fromEntries(names.map((name) => [name, TEST_SECRET])) };
   const title = `a made-up ${names.join(", ")}`;
@@ -68,7 +64,7 @@ function withOutsideKeys(failure: Failure, given: Given, { variables }: Service)
 
 function withoutVariables(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
-  const { log = "" } = failure;
+  const log = errorsOf(failure);
   const named = service.variables.filter((one) => namesVariable(log, one.name) && !isShield(one, service));
   return [...new Set([...named, ...quotedVariables(log, service)])]
     .filter(({ name, value, keepsCallsOff }) => !keepsCallsOff && isProposed(given, ["env", name], value))

@@ -1,7 +1,10 @@
 /** What a failed start or request suggests to change. */
+
 import { Failure } from "../../core/fail.ts";
 import type { Written } from "../../detect/sample.ts";
+import { isErrorLine } from "../../environment/process/log-errors.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { FailedTest } from "../journeys/test-run.ts";
 import { dependenciesIn } from "../project/dependencies.ts";
 import type { Given } from "../proposal/proposal.ts";
 
@@ -14,13 +17,15 @@ export interface Change {
 export interface Lead {
   readonly subject: string;
   readonly changes: readonly Change[];
+  /** Its changes take back a guess, so a later failure may be their result. */
+  readonly isRetraction?: boolean;
   /** For the terminal. Default: that failed. */
   readonly why?: string;
   /** Whether a failure with another subject is the fault of the change. */
   readonly isUnsolved?: (failure: Failure) => boolean;
 }
 
-const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|no such table/;
+const NO_TABLE = /(relation|table) \S+ does(n't| not) exist|no such table|UndefinedTable|\b42(P01|S02)\b/i;
 
 export function causesOf(error: unknown): readonly Failure[] {
   return error instanceof Failure ? [error, ...causesOf(error.cause)] : [];
@@ -31,8 +36,15 @@ export function outputOf({ refusal, log }: Failure): string {
   return [refusal?.shown, log].filter(Boolean).join("\n");
 }
 
+/** A service that hides its errors cannot name the table. One that logs another error has another cause. */
 export function mayLackTable(failure: Failure): boolean {
-  return failure.refusal?.status === 500 || NO_TABLE.test(outputOf(failure));
+  const ofTest = causesOf(failure).find((one) => one instanceof FailedTest)?.log ?? "";
+  const isSilent = !(failure.log ?? "").replace(ofTest, "").split("\n").some(isErrorLine);
+  return namesMissingTable(failure) || (failure.refusal?.status === 500 && isSilent);
+}
+
+export function namesMissingTable(failure: Failure): boolean {
+  return NO_TABLE.test(outputOf(failure));
 }
 
 export function changed(given: Given, title: string, start: Written, why: string): Change {

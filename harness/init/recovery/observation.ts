@@ -1,4 +1,5 @@
 /** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
+
 import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { asFailure, Failure, isUnauthorized } from "../../core/fail.ts";
@@ -7,7 +8,6 @@ import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { ownTokens } from "../guessing/own-token.ts";
-import { variableLeads } from "../journeys/journey-variables.ts";
 import { callLeads } from "../operations/unanswered.ts";
 import type { Output } from "../output.ts";
 import { STRIPE_BY_HOST } from "../project/dependencies.ts";
@@ -18,11 +18,14 @@ import { READY_MS } from "../start/place.ts";
 import type { Service } from "../start/service.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";
 import { afterFirstError, errorLine, isSameError, isSetback } from "./first-error.ts";
-import { namesVariable, retractions } from "./guesses.ts";
+import { keepsGivenValues } from "./given-values.ts";
+import { retractions } from "./guesses.ts";
 import { type Change, causesOf, changed, type Lead, outputOf, withVariables } from "./lead.ts";
+import { errorsOf, namesAddition, namesVariable } from "./named-cause.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
+import { variableLeads, withheldLeads } from "./variable-leads.ts";
 
 /** Each is a start of the service. */
 const TRIES_MAX = 16;
@@ -56,6 +59,7 @@ export async function withObservation<Result>(
   const { plain, ...rest } = first;
   if (failure.code === "usage" && failure.refusal === undefined) throw failure;
   if (plain === undefined || service.plain === undefined || isDeepStrictEqual(plain.place, first.place)) throw failure;
+  if (!namesAddition(failure, first, plain)) throw failure;
   const draft = await readFile(output.path, "utf8").catch(() => "");
   process.stderr.write(`that failed, so init tries only your options, without the steps and variables that it found\n`);
   const notes = ["the service failed with the steps and variables that init found, so the file has only your options"];
@@ -94,6 +98,7 @@ async function withChanges<Result>(
       ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
       ...secretLeads(failure, given, service.project, recorded()),
+      ...withheldLeads(failure, given, service),
       ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
       ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
@@ -103,7 +108,10 @@ async function withChanges<Result>(
       open !== undefined && isLate(failure) && isLate(open.failure) && isSameError(failure, open.failure);
     if (open === undefined || (isSolved && !isLateAgain && !isSetback(open.failure, failure))) {
       const draft = await readFile(output.path, "utf8").catch(() => "");
-      const left = leads.flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })));
+      const left = leads
+        .flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })))
+        .filter((one) => keepsGivenValues(one.given));
+      if (open !== undefined && isRepaired(tried, open.failure, failure)) [firstFailure, titles] = [failure, []];
       open = {
         failure,
         draft,
@@ -113,9 +121,8 @@ async function withChanges<Result>(
       };
     }
     const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
-    const next = proven
-      ? { ...changed(open.base, proven.title, proven.start, "moves the port"), lead: tried }
-      : open.left.shift();
+    const move = proven && changed(open.base, proven.title, proven.start, "moves the port");
+    const next = move && keepsGivenValues(move.given) ? { ...move, lead: tried } : open.left.shift();
     if (next === undefined || tries === TRIES_MAX || isLateAgain) {
       if (open.draft !== "") await output.save(open.draft);
       throw afterFirstError(firstFailure, open.failure, open.kept);
@@ -129,6 +136,14 @@ async function withChanges<Result>(
     const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
     given = { ...next.given, isInstalled: new Set(installs).size === 1 };
   }
+}
+
+/** The service starts now, and not because `init` has left something out. Its earlier error would then mislead. */
+function isRepaired(lead: Lead | undefined, earlier: Failure, later: Failure): boolean {
+  if (lead?.subject === PORT) return true;
+  return (
+    earlier.service?.at === "start" && later.service?.at !== "start" && later.step === undefined && !lead?.isRetraction
+  );
 }
 
 function isLate(error: unknown): boolean {
@@ -169,7 +184,7 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   }
   if (status < 400 ? failure.service === undefined : status < 500) return null;
   const env = mapIn(start, ["env"]);
-  const variables = askedVariables(text, Object.keys(env), project);
+  const variables = askedVariables(errorsOf(failure), Object.keys(env), project);
   if (variables.length > 0) {
     const names = variables.map(({ name }) => name).join(", ");
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
@@ -189,7 +204,7 @@ function guessLead(failure: Failure, given: Given, service: Service): Lead | nul
     (next.headline === failure.headline && next.log === failure.log) ||
     next.step === subject ||
     (subject in env && namesVariable(outputOf(next), subject));
-  return { subject: `guessed ${subject}`, changes, isUnsolved };
+  return { subject: `guessed ${subject}`, changes, isUnsolved, isRetraction: true };
 }
 
 function withHeader(given: Given, name: string, value: string): Given {

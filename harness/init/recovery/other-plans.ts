@@ -1,4 +1,5 @@
 /** Other ways to start a service, for a failure that no variable and no header explains. */
+
 import type { Failure } from "../../core/fail.ts";
 import { ranked, type Written } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
@@ -12,7 +13,8 @@ import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/service.ts";
 import { isProposed, noted, otherCommands } from "./guesses.ts";
-import { type Change, causesOf, changed, type Lead, mayLackTable, outputOf } from "./lead.ts";
+import { type Change, causesOf, changed, type Lead, mayLackTable, namesMissingTable, outputOf } from "./lead.ts";
+import { errorsOf } from "./named-cause.ts";
 import { namedFixLeads } from "./named-fix.ts";
 
 /** The service wants a store, a database, or a login that is not that of the run, or its address in another form. */
@@ -29,6 +31,9 @@ const STORE_PORT = /(?::|\.PGSQL\.)(?:543\d|330[6-9]|63(?:79|80)|5672)$/;
 const NO_CONFIG =
   /(load|read|open)\w* .*\.env\b|(\.env|config|settings).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
 const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
+/** The program has not got as far as the code of the service. */
+const CANNOT_LOAD =
+  /\b(SyntaxError|ImportError|TSError|ERR_\w*(MODULE|ESM|EXTENSION|IMPORT)\w*)\b|ES module|(could not|failed to|cannot) (find|import|locate|load)|error loading|(unknown|unrecognized|bad) (option|argument|command|flag)|: (command )?not found$|permission denied/im;
 const USAGE = /^\s*(usage|(available )?commands):/im;
 /** Each is a start of the service. */
 const SWITCHES_MAX = 3;
@@ -49,7 +54,7 @@ export function evidentLeads(failure: Failure, given: Given, service: Service): 
 
 /** The project's other commands come last. One stays only if the service then responds, and finds its tables. */
 export function lastLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
-  if (!mayChange(failure, given) || !isStopped(failure) || wantsOtherStore(failure)) return [];
+  if (!mayChange(failure, given) || !namesCommand(failure) || wantsOtherStore(failure)) return [];
   const why = `\`${service.project.stack?.command}\` gave no working service`;
   // The files of an old build must not be tested.
   const changes = otherCommands(given, service, why).filter(({ command }) => !/\b(dist|build|out|lib)\//.test(command));
@@ -84,6 +89,16 @@ function otherPrograms(given: Given, { steps, project }: Service): readonly Chan
   });
 }
 
+/** The command does not load the service, ends without serving, or leaves out the code that creates the tables. */
+function namesCommand(failure: Failure): boolean {
+  const isBroken = [CANNOT_LOAD, NO_FILE].some((pattern) => pattern.test(errorsOf(failure))) || isTool(failure);
+  return (
+    (failure.service?.isLate === false && isBroken) ||
+    unseenDatabaseOf(failure)?.isRunning ||
+    namesMissingTable(failure)
+  );
+}
+
 /** A replica that is late would take as long again. */
 function isStopped(failure: Failure): boolean {
   return failure.service?.isLate === false || unseenDatabaseOf(failure)?.isRunning || mayLackTable(failure);
@@ -103,7 +118,7 @@ function isTool(failure: Failure): boolean {
 }
 
 function says(pattern: RegExp): (failure: Failure) => boolean {
-  return (failure) => pattern.test(outputOf(failure));
+  return (failure) => pattern.test(errorsOf(failure));
 }
 
 /** The user's own file stays as it is. */

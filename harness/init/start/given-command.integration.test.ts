@@ -47,11 +47,12 @@ test("a command that creates its tables starts without the migration, and the fi
   expect(start.env.SHOP_DB_URL).toBe("${postgres}");
 });
 
-test("a service that fails with what init finds starts with the options alone", async () => {
-  const app = `if (process.env.CURRENCY) process.exit(1);\n${serverAfter('pool.query("select 1")').replace("SHOP_DB_URL", "DATABASE_URL")}`;
+test("a service whose error names a variable of init starts with the options alone", async () => {
+  const app = `if (process.env.SHOP_DB_URL) throw new Error("SHOP_DB_URL is obsolete");\n${serverAfter('pool.query("select 1")').replace("SHOP_DB_URL", "DATABASE_URL")}`;
   const { code, start, stderr } = await init({ "app.js": app }, "--record-command", "curl -s $IDEMPROOF_URL");
-  expect(code, stderr).toBe(0);
-  expect(start.env).not.toHaveProperty("CURRENCY");
+  expect(start.env, stderr).not.toHaveProperty("SHOP_DB_URL");
+  // Its test only reads.
+  expect([code, stderr]).toEqual([2, expect.stringContaining("no route can be tested")]);
 }, 120_000);
 
 test.each([

@@ -40,7 +40,10 @@ const PARTLY_OPEN = "commands can reach these. Only install can reach your other
 const RAISES_LIMIT = "raises the rate limit in a copy, because a run sends many requests";
 
 export interface Place
-  extends Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven" | "plain"> {
+  extends Pick<
+    Given,
+    "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven" | "plain" | "chosen"
+  > {
   /** Why the service must not start. */
   readonly problem?: string | undefined;
 }
@@ -130,6 +133,10 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
       ...Object.fromEntries(invented.map((name) => [`dependencies/${name}`, "a guess: write its real responses"])),
     },
     workers: [...new Set([...service.workers, ...workers.map(([name]) => name)])],
+    chosen: {
+      env: defined({ ...given, ...(isDrafted && { DATABASE_URL: undefined }) }),
+      steps: defined({ migrate, prepare }),
+    },
     isPostgresAssumed,
     isDatabaseUrlGiven: "DATABASE_URL" in given && !isPostgresAssumed,
     problem: service.problem,

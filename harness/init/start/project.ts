@@ -23,8 +23,9 @@ import {
   projectsIn,
   startOf,
 } from "../project/project.ts";
+import { partyOf } from "../project/settings/outside-keys.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
-import { hasStripeKey, type Variable, variablesFor } from "../project/settings/variables.ts";
+import { hasStripeKey, isCallingKey, type Variable, variablesFor } from "../project/settings/variables.ts";
 import { sqlKindOf } from "../project/stacks/stack.ts";
 import { byRoutes } from "../recorded.ts";
 import { proposeCompose } from "./compose.ts";
@@ -75,7 +76,14 @@ export async function serviceOf(
 function withChosenFeatures(service: Service, { dependency = [], env = [] }: InitOptions): Service {
   const optional = (service.optional ?? []).filter(({ name }) => !env.some((line) => line.startsWith(`${name}=`)));
   const named = dependency.map((line) => line.replace(/=.*/s, ""));
-  const chosen = optional.filter(({ value }) => namesIn(value).some((one) => named.includes(one.split(".")[1] ?? "")));
+  const mocked = optional.filter(({ value }) => namesIn(value).some((one) => named.includes(one.split(".")[1] ?? "")));
+  // The key of a provider comes with its mock.
+  const parties = [...mocked.map(({ name }) => name), ...env.filter((line) => line.includes("${dependency."))].map(
+    partyOf,
+  );
+  const chosen = optional.filter(
+    (one) => mocked.includes(one) || (isCallingKey(one.name) && parties.includes(partyOf(one.name))),
+  );
   const withheld = optional.filter((one) => !chosen.includes(one));
   const [first] = withheld;
   const variables = [...service.variables, ...chosen];

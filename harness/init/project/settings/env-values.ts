@@ -58,6 +58,7 @@ export function isHarmless(name: string, value: string): boolean {
 
 /** It has the shape of `value`, so that the service can parse it, and none of its content. */
 export function madeUpValue(name: string, value: string): string {
+  if (/(^|_)PORT$/.test(name)) return `\${sharedPort.${name.toLowerCase().replaceAll(/[^a-z]/g, "")}}`;
   if (/^\d+$/.test(value)) return "".padEnd(value.length, value.startsWith("7") ? "3" : "7");
   if (/^[\da-f]{16,}$/i.test(value)) return "".padEnd(value.length, "fedcba9876543210");
   if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)) return "12345678-1234-4234-8234-123456789012";

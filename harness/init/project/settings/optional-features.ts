@@ -2,11 +2,14 @@
  * A feature that only works if its address is set is off by default. A mock would switch it on, and the run would test
  * calls that the team's service may never make.
  */
+
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { TEST_SECRET } from "../../../detect/test-values.ts";
 import type { Assignment } from "./env-files.ts";
 import { NO_HOST } from "./env-values.ts";
+import { partyOf } from "./outside-keys.ts";
 import type { Read } from "./read-variables.ts";
-import type { Variable } from "./variables.ts";
+import { isCallingKey, type Variable } from "./variables.ts";
 
 /** The lines after a test for a missing value say whether the service can do without it. */
 const LINES_AFTER = 2;
@@ -31,20 +34,36 @@ export function optionalAddresses(
   });
 }
 
+/** The made-up keys among `variables` for providers that have no mock there, and that the code can do without. */
+export function optionalKeys(variables: readonly Variable[], files: ProjectFiles): readonly Variable[] {
+  const mocked = variables.filter(({ value }) => value.includes("${dependency.")).map(({ name }) => partyOf(name));
+  return variables.filter(({ name, value, replaces }) => {
+    const isMadeUp = value === TEST_SECRET && replaces === undefined && !process.env[name];
+    if (!isMadeUp || !isCallingKey(name) || mocked.includes(partyOf(name))) return false;
+    const tests = testsOf(name, files);
+    return tests.length > 0 && !tests.includes("demands");
+  });
+}
+
 /** What the code does where it tests whether the variable, or a name that holds it, has a value. */
 function testsOf(name: string, { sources }: ProjectFiles): readonly ("skips" | "demands")[] {
   const ofSetting = name.replaceAll(/[\W_]/g, "_?");
-  const holder = new RegExp(`(\\w+)(?:: *[\\w |?]+)? *(?::=|=|:) *[^=\\n]*\\b${ofSetting}\\b`, "g");
+  // The result of a call that gets the address, or a longer URL, does not hold the value.
+  const holder = new RegExp(
+    `(\\w+)(?:: *[\\w |?]+)? *(?::=|=|:) *(?! *await )[^=,\\n]*\\b${ofSetting}\\b(?!["'\\])]* *\\+|\\}/)`,
+    "g",
+  );
   const mention = new RegExp(`\\b${ofSetting}\\b`, "i");
   return sources.flatMap(({ text }) => {
     if (!mention.test(text)) return [];
     const holders = [...text.matchAll(holder)].map(([, one]) => one);
     const value = `[\\w.?[("']*\\b(?:${[ofSetting, ...holders].join("|")})\\b["'\\])]*`;
     const isSet = new RegExp(`(?:\\bif[ (]+|&& |\\band )${value} *(?:[):{]|&&|and |!==? *["']{2}|is not None)`, "i");
+    const isChoice = new RegExp(`${value} \\? |(?:!!|\\bbool(?:ean)?\\()${value}`, "i");
     const isUnset = new RegExp(`\\bif\\b.*(?:(?:!|not )${value}|${value} *(?:===? *["']{2}|is None))`, "i");
     const lines = text.split("\n");
     return lines.flatMap((line, index) => {
-      if (!isUnset.test(line)) return isSet.test(line) ? "skips" : [];
+      if (!isUnset.test(line)) return isSet.test(line) || isChoice.test(line) ? "skips" : [];
       const branch = /[{:)]\s*$/.test(line) ? lines.slice(index, index + 1 + LINES_AFTER).join("\n") : line;
       return DEMANDS.test(branch) ? "demands" : "skips";
     });

@@ -4,6 +4,7 @@
  */
 
 import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { SAMPLE } from "../../../target-file/text/env-text.ts";
 import { withDatabasesApart } from "../databases/database-names.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
 import { type Drivers, nameInFamily, storeValue, usualKind } from "../databases/store-variables.ts";
@@ -46,6 +47,8 @@ const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE
 const CALLING_KEY = /_(API_?KEY|(API|AUTH|BOT|ACCESS)_TOKEN|ACCOUNT_SID|ACCESS_KEY(_ID)?)$/;
 const ADDRESS =
   /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
+/** No path, no host, and no placeholder. */
+const PLAIN_TEXT = /^[\w*][\w ,*+:-]*$/;
 
 interface Known {
   readonly name: string;
@@ -97,6 +100,9 @@ export function variablesFor(
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
     if (store === undefined && !isInherited && isOptional && !isNeeded) return [];
     if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
+    // A sample file is public, so its plain texts need no replacement.
+    const sample = assignments.find((one) => one.name === name && one.value === value && SAMPLE.test(one.file));
+    if (safe === ANY_TEXT && sample && PLAIN_TEXT.test(value)) return { name, value, why: `from ${sample.file}` };
     const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
     const why = safe.includes(NO_HOST)
       ? "no server has this name: write one for tests, if the service calls it"

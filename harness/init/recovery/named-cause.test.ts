@@ -1,0 +1,83 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { Failure } from "../../core/fail.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { recorded } from "../../recordings/recorded.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { forJourneys } from "../journeys/journey-variables.ts";
+import { FailedTest } from "../journeys/test-run.ts";
+import { Output } from "../output.ts";
+import { projectAt, startOf } from "../project/project.ts";
+import { placeOf } from "../start/place.ts";
+import { withObservation } from "./observation.ts";
+
+const ended = (log: string) =>
+  new Failure("not-ready", "", { service: { at: "start", replica: 0, isLate: false }, exitCode: 1, log });
+
+function failedTest(status: number): Failure {
+  const reply = { status, headers: {}, body: "" };
+  return new FailedTest("it failed", "", [recorded({ method: "POST", url: "/a", headers: [], body: "", reply })]);
+}
+
+/** The variables of each start of a service that always fails in this way. */
+async function starts(failure: Failure, code: string, sample = "", env: string[] = []) {
+  const manifest = { scripts: { start: "node server.js", dev: "node dev.js" }, dependencies: { express: "5" } };
+  const directory = await temporaryFiles({
+    "package.json": JSON.stringify(manifest),
+    "server.js": code,
+    ".env.example": sample,
+  });
+  const [project, options] = [projectAt(directory), { recordCommand: "test", env }];
+  const found = startOf(project, project.stack ?? expect.unreachable(), []);
+  const service = forJourneys(
+    { ...found, withheld: found.optional ?? [], project, title: "Shop", workers: [], notes: [] },
+    options,
+  );
+  const given = {
+    name: "shop",
+    caller: {},
+    directory,
+    place: {},
+    ...placeOf(options, null, service, null, "target.yaml"),
+  };
+  const tried: object[] = [];
+  const attempt = async ({ place }: { place: object }) => {
+    const { PORT: _, DATABASE_URL: __, ...variables } = mapIn(place, ["start", "env"]);
+    tried.push(variables);
+    throw failure;
+  };
+  const output = await Output.at(join(directory, "target.yaml"), null);
+  await expect(withObservation(given, service, output, attempt, () => [])).rejects.toBeInstanceOf(Failure);
+  return tried;
+}
+
+const OPTIONAL = "if (process.env.HOOK_URL) send();\nif (process.env.CHAT_API_KEY) chat();";
+
+test("a crash gets no second start for the variables that only warnings name", async () => {
+  const log =
+    "WARN HOOK_URL is not set\nCHAT_API_KEY is missing, so the chat is disabled\nTypeError: a is not a function";
+  expect(await starts(ended(log), OPTIONAL, "FAST=true")).toEqual([{}]);
+});
+
+test("a test that fails without a refusal gets each unset address alone and then all, but no key or switch", async () => {
+  const tried = await starts(failedTest(201), `${OPTIONAL}\nif (process.env.MAIL_URL) mail();`, "FAST=true");
+  expect(tried.map((env) => Object.keys(env).join())).toEqual(["", "HOOK_URL", "MAIL_URL", "HOOK_URL,MAIL_URL"]);
+});
+
+test("a made-up secret goes after a 401, but not after a 500, and never if the user gave it", async () => {
+  const [code, secret] = ["sign(process.env.JWT_SECRET)", { JWT_SECRET: TEST_SECRET }];
+  expect(await starts(failedTest(401), code)).toEqual([secret, {}]);
+  expect(await starts(failedTest(500), code)).toEqual([secret]);
+  for (const failure of [failedTest(401), ended("Error: JWT_SECRET must have at least 99 characters")])
+    expect(await starts(failure, code, "", [`JWT_SECRET=${TEST_SECRET}`])).toEqual([secret]);
+});
+
+test("a variable that the error names gets the value of the project, and a port gets a port", async () => {
+  expect((await starts(ended("Error: USE_QUEUE is required"), "", "USE_QUEUE=false\nTITLE=Tea Shop"))[1]).toEqual({
+    USE_QUEUE: "false",
+    TITLE: "Tea Shop",
+  });
+  expect((await starts(ended("Error: CHAT_PORT is required"), ""))[1]).toEqual({ CHAT_PORT: "${sharedPort.chatport}" });
+  expect(await starts(ended("Error: missing row for SHOP_MODE"), 'process.env.SHOP_MODE ?? "b2b"')).toEqual([{}]);
+});

@@ -1,0 +1,34 @@
+/** Each try of `init` is a start of the service, so it needs a cause that the error names. A warning names none. */
+import type { Failure } from "../../core/fail.ts";
+import { isErrorLine } from "../../environment/process/log-errors.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { outputOf } from "./lead.ts";
+
+/** Such as `WARN OPENAI_API_KEY is not set`, and `no WEBHOOK_URL, so webhooks are disabled`. */
+const NOTICE =
+  /\b(WARN(ING)?|INFO|DEBUG|NOTICE)\b(?![_=]| (is|must))|\b(warn(ing)?|info|debug)["\]:]|level=(warn|info|debug)|Warning\b|\b([Ss]kipping|[Dd]isabl(ed|ing)|[Oo]ptional|[Ff]alling back)\b/;
+
+/** The response and the log of the service, without the lines after which it has gone on. */
+export function errorsOf({ refusal, log = "" }: Failure): string {
+  const lines = log.split("\n").filter((line) => isErrorLine(line) || !NOTICE.test(line));
+  return [refusal?.shown, ...lines].filter(Boolean).join("\n");
+}
+
+/** Settings often have the name of their variable in small letters. */
+export function namesVariable(text: string, name: string): boolean {
+  return text.split(/\W+/).some((word) => word === name || (name.includes("_") && word.toUpperCase() === name));
+}
+
+/** The failure is that of a step, or names a variable, a file, or a worker, that `given` has and `plain` has not. */
+export function namesAddition(failure: Failure, given: Given, plain: Pick<Given, "place">): boolean {
+  const isAdded = (...path: readonly string[]) =>
+    valueIn(given.place, ["start", ...path]) !== valueIn(plain.place, ["start", ...path]);
+  const addedTo = (key: string) => Object.keys(mapIn(given.place, ["start", key])).filter((name) => isAdded(key, name));
+  if (failure.step !== undefined && isAdded(failure.step)) return true;
+  if (failure.worker !== undefined && isAdded("beside", failure.worker)) return true;
+  return (
+    addedTo("env").some((name) => namesVariable(errorsOf(failure), name)) ||
+    addedTo("files").some((name) => outputOf(failure).includes(name))
+  );
+}

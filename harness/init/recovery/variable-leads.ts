@@ -1,0 +1,99 @@
+/** What a failure says about the variables that `init` has withheld or made up. A change stays only if it gets further. */
+import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
+import { mainErrorIn } from "../../environment/process/log-errors.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { isMadeUp } from "../journeys/journey-variables.ts";
+import { FailedTest } from "../journeys/test-run.ts";
+import { unansweredOf } from "../operations/unanswered.ts";
+import { partyOf } from "../project/settings/outside-keys.ts";
+import { isCallingKey, type Variable } from "../project/settings/variables.ts";
+import type { Given } from "../proposal/proposal.ts";
+import type { Service } from "../start/service.ts";
+import { isSameError } from "./first-error.ts";
+import { type Change, causesOf, changed, type Lead, withVariables } from "./lead.ts";
+import { errorsOf, namesVariable } from "./named-cause.ts";
+
+/** Up to this number, each address gets a try of its own, so that the file switches on no other feature. */
+const SINGLE_TRIES_MAX = 3;
+const NO_ADDRESS = /\b(UR[LI]|address|endpoint|host|protocol)\b|ERR_INVALID_URL|MissingSchema/i;
+const WRONG_SECRET = /signature|secret|\bCORS\b|\borigin\b/i;
+const SWITCHED_OFF = /disabled|not enabled|(switched|turned) off/i;
+
+/** For the withheld variables that the error names. */
+export function withheldLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
+  const unset = unsetOf(failure, given, service);
+  const named = unset.filter(({ name }) => namesVariable(errorsOf(failure), name));
+  if (named.length === 0) return [];
+  // A validator may name one setting at each start. The other values of the sample file are the project's own too.
+  const isValidated = failure.service?.at !== "request" && !testOf(failure) && named.some(({ isCopied }) => isCopied);
+  const added = unset.filter((one) => named.includes(one) || (isValidated && one.isCopied));
+  const isUnsolved = (next: Failure) =>
+    next.headline === failure.headline &&
+    isSameError(next, failure) &&
+    named.some(({ name }) => namesVariable(errorsOf(next), name));
+  return [{ subject: `withheld ${namesOf(named)}`, changes: adding(given, added), isUnsolved }];
+}
+
+/** For an error that names a kind of cause: a refused credential, a route that is switched off, or a missing address. */
+export function variableLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
+  const [test, unset] = [testOf(failure), unsetOf(failure, given, service)];
+  const error = `${failure.refusal?.shown ?? ""}\n${mainErrorIn(errorsOf(failure)) ?? ""}`;
+  const isOfSecret = isUnauthorized(failure) || WRONG_SECRET.test(error);
+  const isOff = failure.refusal?.status === 404 || SWITCHED_OFF.test(error);
+  // A job may fail for an address, and the test then sees only that its result is missing.
+  const lacksAddress = test ? test.requests.length > 0 : gotServerError(failure) || NO_ADDRESS.test(error);
+  const changes = [
+    ...(test && isOfSecret ? withoutMadeUp(given, service) : []),
+    ...adding(
+      given,
+      unset.filter((one) => (one.isCopied ? isOff : isOfSecret && isMadeUp(one) && !isCallingKey(one.name))),
+    ),
+    ...(lacksAddress ? withMocks(given, unset) : []),
+  ];
+  // A call that a new mock cannot answer shows that the service uses the mock.
+  const isUnsolved = (next: Failure) =>
+    !(unansweredOf(next) && !unansweredOf(failure)) && (test !== undefined || !testOf(next));
+  return changes.length === 0
+    ? []
+    : [{ subject: `${test ? "test" : "start"} without ${namesOf(unset)}`, changes, isUnsolved }];
+}
+
+/** The key of a provider comes with its mock. */
+function withMocks(given: Given, unset: readonly Variable[]): readonly Change[] {
+  const groups = unset
+    .filter(({ value }) => value.includes("${dependency."))
+    .map((address) => [
+      address,
+      ...unset.filter(({ name }) => isCallingKey(name) && partyOf(name) === partyOf(address.name)),
+    ]);
+  const singles = groups.length > 1 && groups.length <= SINGLE_TRIES_MAX ? groups : [];
+  return [...singles, groups.flat()].flatMap((group) => adding(given, group));
+}
+
+function withoutMadeUp(given: Given, { variables }: Service): readonly Change[] {
+  const start = mapIn(given.place, ["start"]);
+  const before = mapIn(start, ["env"]);
+  const removed = variables.filter(
+    (one) => isMadeUp(one) && before[one.name] === one.value && !(one.name in (given.chosen?.env ?? {})),
+  );
+  const env = Object.fromEntries(Object.entries(before).filter(([name]) => !removed.some((one) => one.name === name)));
+  return removed.length === 0 ? [] : [changed(given, `without ${namesOf(removed)}`, { ...start, env }, "")];
+}
+
+function adding(given: Given, variables: readonly Variable[]): readonly Change[] {
+  const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
+  return variables.length === 0 ? [] : [withVariables(given, namesOf(variables), more, "it failed without this")];
+}
+
+function unsetOf(failure: Failure, { place }: Given, { withheld = [] }: Service): readonly Variable[] {
+  if (failure.step === "install" || (failure.code === "usage" && !failure.refusal)) return [];
+  return withheld.filter(({ name }) => !(name in mapIn(place, ["start", "env"])));
+}
+
+function testOf(failure: Failure): FailedTest | undefined {
+  return causesOf(failure).find((one) => one instanceof FailedTest);
+}
+
+function namesOf(variables: readonly Variable[]): string {
+  return variables.map(({ name }) => name).join(", ");
+}
