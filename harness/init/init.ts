@@ -77,6 +77,11 @@ export async function initAndPrint(
   (handOver ? process.stderr : process.stdout).write(`${withoutEnvironment(text)}\n`);
   if (found.refusal !== undefined)
     throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${found.advice}`));
+  if (!isDone && !found.needsRequest)
+    throw new Failure(
+      "usage",
+      "no route can be tested: name one that writes with --request, or give your test to --record-command",
+    );
   return isDone && (isStarted || found.requests > 0) ? output.path : null;
 }
 

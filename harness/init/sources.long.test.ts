@@ -86,7 +86,7 @@ test.concurrent("a PUT that ignores keys needs none, and gets only a draft", asy
   await using shop = await shopServer({ ignoresKeys: true, execute: async ({ fields }) => fields });
   const ran = await init("--url", shop.url, "--request", "PUT /limit", "--body", '{"amount":5}', "--yes");
   expect(ran).toMatchObject({
-    code: 0,
+    code: 2,
     text: expect.stringMatching(/^# Draft/),
     stdout: expect.stringContaining("PUT /limit needs no key"),
   });

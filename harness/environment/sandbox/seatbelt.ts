@@ -22,6 +22,8 @@ const NETSTAT_BYTES_MAX = 64 * 1024 * 1024;
 
 export async function findExisting(directory: string): Promise<Existing> {
   const { stdout } = await promisify(execFile)("/usr/sbin/netstat", ["-an"], { maxBuffer: NETSTAT_BYTES_MAX });
+  if (stdout.trim() === "")
+    throw new Error("`netstat -an` printed nothing, so the servers of this machine are unknown");
   const { ports, sockets } = listenersIn(stdout);
   const old = (await filesIn(directory)).filter(({ birthtimeMs }) => birthtimeMs < performance.timeOrigin);
   const files = old.map(({ path }) => path).filter(isDatabaseFile);

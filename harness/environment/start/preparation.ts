@@ -74,7 +74,8 @@ async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepO
   } = options;
   if (built === undefined || command === undefined) return install(reaper, options);
   const reason = whyBuild(target, built);
-  if (reason === null) return sayOnce(escaped(`start.install is skipped, because ${built} is newer than its sources`));
+  if (reason === null)
+    return void sayOnce(escaped(`start.install is skipped, because ${built} is newer than its sources`));
   sayOnce(escaped(`start.install runs, because ${reason}`));
   const [program, beganMs] = [resolve(directory, built), Date.now()];
   await install(reaper, options).catch((error: unknown) => {

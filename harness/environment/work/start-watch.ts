@@ -51,6 +51,7 @@ export class StartWatch {
     const fix = likelyFix(await endOfLog(ended.log)) ?? undefined;
     const message = `start.beside.${name} ${how}; its last lines:\n${lines}${fixLine(fix?.text)}`;
     if (this.#stage === "over") warn(message);
-    else this.#failed.abort(new Failure("not-ready", message, { service: { at: "step" }, log: lines, fix }));
+    else
+      this.#failed.abort(new Failure("not-ready", message, { service: { at: "step" }, worker: name, log: lines, fix }));
   }
 }

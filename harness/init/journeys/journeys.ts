@@ -52,9 +52,10 @@ export async function initJourneys(
   if (handOver) {
     await saveSnapshots(journeyTarget(proof.given), [], "some");
     handOver.lacksSnapshots = true;
-  } else notes.push(...(await initSnapshots(text, proof.given, session.options)));
+  }
+  const survey = handOver ? { notes: [] } : await initSnapshots(text, proof.given, session.options);
   await output.save(text);
-  return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
+  return { ...NOTHING_SEEN, file: output.path, journeys, requests, ...survey, notes: [...notes, ...survey.notes] };
 }
 
 function proved(given: Given, name: string, session: Session): Promise<Proof> {

@@ -16,6 +16,9 @@ import { asStarted, judged, notATarget } from "../operations/run.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
+import type { Summary } from "../summary.ts";
+
+type Survey = Pick<Summary, "notes" | "refusal" | "advice">;
 
 /** A journey reports its steps only if it is watched. A survey has no failures to report. */
 const ONLY_PROGRESS: ScenarioWatch = {
@@ -32,8 +35,8 @@ export function withSnapshotNames(given: Given): Given {
   return { ...given, journeys: Object.fromEntries(journeys) };
 }
 
-/** `text`: the target file. Resolves to notes. */
-export async function initSnapshots(text: string, given: Given, options: InitOptions): Promise<readonly string[]> {
+/** `text`: the target file. It has a refusal if no route can be tested. */
+export async function initSnapshots(text: string, given: Given, options: InitOptions): Promise<Survey> {
   const signal = interruption();
   const started = mapIn(asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"])), []);
   // Clean plays go to the first replica, and a second one would double each start.
@@ -44,12 +47,28 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
     signal.throwIfAborted();
-    return [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, "all"))];
+    const notes = [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, "all"))];
+    if (groups.some(({ restored }) => restored.repeat !== undefined || restored.notTested === undefined))
+      return { notes };
+    const [first] = groups;
+    if (first !== undefined) return refused(notes, `${first.restored.route}: ${first.restored.notTested}`);
+    return refused(
+      notes,
+      "no recorded request changed a store of the run or called a mock. Let the test send a request that writes",
+    );
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     await saveSnapshots(journeyTarget(given), [], "some");
-    return [`no route was saved: ${error.message}. After the fix, run with --update-routes`];
+    return refused([], error.message);
   }
+}
+
+function refused(notes: readonly string[], reason: string): Survey {
+  return {
+    notes,
+    refusal: `no route can be tested: ${reason}`,
+    advice: "After the fix, run the file with --update-routes",
+  };
 }
 
 function notesOf(group: RouteGroup): readonly string[] {

@@ -132,6 +132,7 @@ export function startOf(
     ...addresses,
     ...optionalKeys(
       all.filter((one) => !addresses.includes(one)),
+      assignments,
       files,
     ),
   ];

@@ -81,3 +81,8 @@ test("a variable that the error names gets the value of the project, and a port 
   expect((await starts(ended("Error: CHAT_PORT is required"), ""))[1]).toEqual({ CHAT_PORT: "${sharedPort.chatport}" });
   expect(await starts(ended("Error: missing row for SHOP_MODE"), 'process.env.SHOP_MODE ?? "b2b"')).toEqual([{}]);
 });
+
+test("an empty secret of a provider stays empty, and a switch against TLS keeps its value", async () => {
+  const sample = "GOOGLE_CLIENT_SECRET=\nMAIL_IGNORE_TLS=true";
+  expect(await starts(failedTest(401), "use(process.env.GOOGLE_CLIENT_SECRET)", sample)).toEqual([{}]);
+});

@@ -6,7 +6,7 @@ import { isMadeUp } from "../journeys/journey-variables.ts";
 import { FailedTest } from "../journeys/test-run.ts";
 import { unansweredOf } from "../operations/unanswered.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
-import { isCallingKey, type Variable } from "../project/settings/variables.ts";
+import { isProviderKey, type Variable } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Service } from "../start/service.ts";
 import { isSameError } from "./first-error.ts";
@@ -46,7 +46,7 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
     ...(test && isOfSecret ? withoutMadeUp(given, service) : []),
     ...adding(
       given,
-      unset.filter((one) => (one.isCopied ? isOff : isOfSecret && isMadeUp(one) && !isCallingKey(one.name))),
+      unset.filter((one) => (one.isCopied ? isOff : isOfSecret && isMadeUp(one) && !isProviderKey(one.name))),
     ),
     ...(lacksAddress ? withMocks(given, unset) : []),
   ];
@@ -64,7 +64,7 @@ function withMocks(given: Given, unset: readonly Variable[]): readonly Change[] 
     .filter(({ value }) => value.includes("${dependency."))
     .map((address) => [
       address,
-      ...unset.filter(({ name }) => isCallingKey(name) && partyOf(name) === partyOf(address.name)),
+      ...unset.filter(({ name }) => isProviderKey(name) && partyOf(name) === partyOf(address.name)),
     ]);
   const singles = groups.length > 1 && groups.length <= SINGLE_TRIES_MAX ? groups : [];
   return [...singles, groups.flat()].flatMap((group) => adding(given, group));

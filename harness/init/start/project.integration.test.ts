@@ -101,7 +101,7 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   expect(Object.keys(file.operations.orders.outcome)).toEqual(["/quantity"]);
   expect(file.contract.mismatch).toEqual([{ status: 400, pointer: "/code", value: "key_reused" }]);
   expect(file.dependencies.stripe).toMatchObject({ host: "api.stripe.com", webhook: { route: "POST /hooks/stripe" } });
-  expect(await read(".gitignore")).toBe(".idemproof/\n/reports/latest/\n");
+  expect(await read(".gitignore")).toBe(".idemproof/\n/reports/\n");
   expect(await read(".github/workflows/idemproof.yml")).toContain("run target.yaml --quick");
   const ran = await idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
   expect(ran.code, ran.stdout + ran.stderr).toBe(0);

@@ -25,7 +25,7 @@ import {
 } from "../project/project.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
-import { hasStripeKey, isCallingKey, type Variable, variablesFor } from "../project/settings/variables.ts";
+import { hasStripeKey, isProviderKey, type Variable, variablesFor } from "../project/settings/variables.ts";
 import { sqlKindOf } from "../project/stacks/stack.ts";
 import { byRoutes } from "../recorded.ts";
 import { proposeCompose } from "./compose.ts";
@@ -82,7 +82,7 @@ function withChosenFeatures(service: Service, { dependency = [], env = [] }: Ini
     partyOf,
   );
   const chosen = optional.filter(
-    (one) => mocked.includes(one) || (isCallingKey(one.name) && parties.includes(partyOf(one.name))),
+    (one) => mocked.includes(one) || (isProviderKey(one.name) && parties.includes(partyOf(one.name))),
   );
   const withheld = optional.filter((one) => !chosen.includes(one));
   const [first] = withheld;

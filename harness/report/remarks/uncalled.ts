@@ -2,7 +2,7 @@
 import type { Report } from "../report.ts";
 
 export function uncalledText(name: string): string {
-  return `no call reached ${name}: check that the service uses \${dependency.${name}}, or HTTPS_PROXY for a host. If a worker makes the calls, start it with start.beside`;
+  return `no call reached ${name}: no tested route calls it, or the service does not use \${dependency.${name}}, or HTTPS_PROXY for a host. If a worker makes the calls, start it with start.beside`;
 }
 
 /** What one part of a run left unwatched. A call from any part shows that the address of a dependency is right. */

@@ -63,7 +63,7 @@ interface InstalledServer {
 export async function installedServer(
   reaper: Reaper,
   log: string,
-  { secrets, signal, showsChanges }: ServerOptions,
+  { secrets, signal, showsChanges, isBench }: ServerOptions & { readonly isBench?: boolean },
 ): Promise<InstalledServer | null> {
   const found = await findServer();
   if (found === null) return null;
@@ -88,6 +88,8 @@ export async function installedServer(
   // The length of the socket's path is limited, so it is relative to the data.
   const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
   settings.push(...(showsChanges ? BINARY_LOG : ["--skip-log-bin"]));
+  // A bench measures commits that reach the disk.
+  if (isBench) settings.push("--innodb-flush-log-at-trx-commit=1");
   return {
     data,
     // A table keeps the character set with which its migration made it.

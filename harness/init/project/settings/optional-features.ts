@@ -9,7 +9,7 @@ import type { Assignment } from "./env-files.ts";
 import { NO_HOST } from "./env-values.ts";
 import { partyOf } from "./outside-keys.ts";
 import type { Read } from "./read-variables.ts";
-import { isCallingKey, type Variable } from "./variables.ts";
+import { isProviderKey, type Variable } from "./variables.ts";
 
 /** The lines after a test for a missing value say whether the service can do without it. */
 const LINES_AFTER = 2;
@@ -35,13 +35,18 @@ export function optionalAddresses(
 }
 
 /** The made-up keys among `variables` for providers that have no mock there, and that the code can do without. */
-export function optionalKeys(variables: readonly Variable[], files: ProjectFiles): readonly Variable[] {
+export function optionalKeys(
+  variables: readonly Variable[],
+  assignments: readonly Assignment[],
+  files: ProjectFiles,
+): readonly Variable[] {
   const mocked = variables.filter(({ value }) => value.includes("${dependency.")).map(({ name }) => partyOf(name));
   return variables.filter(({ name, value, replaces }) => {
     const isMadeUp = value === TEST_SECRET && replaces === undefined && !process.env[name];
-    if (!isMadeUp || !isCallingKey(name) || mocked.includes(partyOf(name))) return false;
+    if (!isMadeUp || !isProviderKey(name) || mocked.includes(partyOf(name))) return false;
     const tests = testsOf(name, files);
-    return tests.length > 0 && !tests.includes("demands");
+    const isLeftEmpty = assignments.some((one) => one.name === name && one.value === "");
+    return (isLeftEmpty || tests.length > 0) && !tests.includes("demands");
   });
 }
 

@@ -125,6 +125,11 @@ export function isCallingKey(name: string): boolean {
   return CALLING_KEY.test(name) && !OWN_KEY.test(name);
 }
 
+/** Also the secret with which the service signs users in at a provider. */
+export function isProviderKey(name: string): boolean {
+  return isCallingKey(name) || /._(CLIENT|APP|CONSUMER)_SECRET$|^ACCESS_KEY_ID$/.test(name);
+}
+
 export function hasStripeKey(variables: readonly Variable[]): boolean {
   return variables.some(({ value }) => value.startsWith("sk_test_"));
 }
@@ -172,7 +177,11 @@ function smtpValue({ name, value }: Known): string | undefined {
   if (!/(^|_)(SMTP|E?MAIL(ER)?)_/.test(name)) return undefined;
   if (/(HOST|SERVER)$/.test(name)) return "${dependency.smtp.host}";
   if (name.endsWith("PORT")) return "${dependency.smtp.port}";
-  return /(SECURE|SSL|TLS)$/.test(name) ? (value === "True" ? "False" : "false") : undefined;
+  return /(?<!IN|(IGNORE|DISABLE|SKIP|NO)_(START)?)(SECURE|SSL|TLS)$/.test(name)
+    ? value === "True"
+      ? "False"
+      : "false"
+    : undefined;
 }
 
 function otherValue({ name, value, assigned, isInherited }: Known): string | undefined {
