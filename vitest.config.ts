@@ -1,22 +1,28 @@
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { missingNeeds, NEEDS } from "./harness/dev/ci/needs.ts";
-import { CI_SEED, leftOutOf, namesThatRun } from "./harness/dev/ci/part.ts";
-import { closingReporter } from "./harness/dev/ci/reporter.ts";
+import { CI_SEED } from "./harness/dev/ci/part.ts";
+import { closingReporter, costReporter } from "./harness/dev/ci/reporter.ts";
+import { readCosts, sumOf } from "./harness/dev/ci/test-costs.ts";
+import { type LeftOut, leftOutOf, patternWithout } from "./harness/dev/ci/test-turns.ts";
 
-/** The files that begin first, in this order. Begun last, one of them would keep two cores waiting for it. */
-const LONGEST = [
-  /\/(bench|fuzz|explore|load|stores|late-calls)\.long|misbehaving|simulated-server|profiles|\/init\/|shapes/,
-  /\/harness\/(api|cli|terminal|runner|journeys|client|bench|load\/command|environment|stores)\//,
-  /./,
-];
+const costs = readCosts(import.meta.dirname);
 
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rankOf = ({ moduleId }: TestSpecification): number => LONGEST.findIndex((one) => one.test(moduleId));
-    return files.toSorted((one, other) => rankOf(one) - rankOf(other));
-  }
+/** Gives each file its tests of this run, and begins with the slowest file. Begun last, it would keep two workers idle. */
+function sequencerOf(leftOut: LeftOut): typeof BaseSequencer {
+  return class extends BaseSequencer {
+    override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+      const timed = files.map((file) => {
+        const path = relative(this.ctx.config.root, file.moduleId);
+        const names = leftOut.get(path) ?? [];
+        if (names.length > 0) Object.assign(file, { testNamePattern: patternWithout(names) });
+        const running = Object.entries(costs[path] ?? {}).filter(([name]) => !names.includes(name));
+        return { file, seconds: sumOf(running.map(([, seconds]) => seconds)) };
+      });
+      return timed.sort((one, other) => other.seconds - one.seconds).map(({ file }) => file);
+    }
+  };
 }
 
 const SUITES = {
@@ -33,12 +39,11 @@ const missing = missingNeeds();
 /** Tests run as built: what is tested is what ships, and processes that tests start are the real ones. */
 export default defineConfig(({ mode }) => {
   const suite = mode === "integration" || mode === "long" ? mode : "fast";
-  const leftOut = leftOutOf(suite, CI_SEED);
+  const leftOut = leftOutOf(costs, suite === "fast" ? null : CI_SEED);
+  const recordsCosts = suite !== "fast" && process.env["IDEMPROOF_TEST_COSTS"] === "record";
   return {
     test: {
-      include: SUITES[suite].include,
-      exclude: [...SUITES[suite].exclude, ...leftOut.files],
-      testNamePattern: namesThatRun(leftOut),
+      ...SUITES[suite],
       // Tests read the lists and the progress of the commands that they start. A test of the brief form sets "0".
       // Most failing runs are about something else than their recipes. A test of those sets "".
       env: { IDEMPROOF_TEST_SUITE: suite, IDEMPROOF_VERBOSE: "1", IDEMPROOF_NO_MINIMISE: "1" },
@@ -46,13 +51,19 @@ export default defineConfig(({ mode }) => {
       setupFiles: ["retry-guard", "fresh-secrets"].map((name) =>
         join(import.meta.dirname, `dist/harness/dev/ci/${name}.js`),
       ),
-      reporters: ["default", closingReporter(missing, leftOut)],
+      reporters: [
+        "default",
+        closingReporter(missing, leftOut),
+        ...(recordsCosts ? [costReporter(import.meta.dirname)] : []),
+      ],
       // Each file may bring up a database and a target; two cores carry three of them, since much of the time is waiting.
       maxWorkers: 3,
       // What a file imports is loaded once per worker, by Node itself.
       isolate: false,
       experimental: { viteModuleRunner: false, nodeLoader: false },
-      sequence: { sequencer: LongestFirst },
+      sequence: { sequencer: sequencerOf(leftOut) },
+      // These limits only end a test that hangs.
+      expect: { poll: { timeout: 30_000 } },
       testTimeout: 120_000,
       hookTimeout: 120_000,
     },

@@ -1,9 +1,11 @@
 # Runs, times, and counts the steps of CI. Results are lines in the file $IDEMPROOF_CI_RESULTS: "passed", "failed",
-# "skipped", "retried", "left" (only `.ci/run all` runs it), "timed" (a step), or "file" (a test file), and then a name.
+# "skipped", "retried", "left" (left out at this seed), "timed" (a step), or "file" (a test file), and then a name.
 
 SKIPPED=77
 INCONCLUSIVE=3
 SLOWEST_FILES=15
+# A step that takes turns runs at every third seed.
+TURNS=3
 
 begin() { IDEMPROOF_CI_RESULTS=$(mktemp) && export IDEMPROOF_CI_RESULTS; }
 record() { echo "$*" >>"${IDEMPROOF_CI_RESULTS:-/dev/null}"; }
@@ -12,8 +14,11 @@ skip() { echo "skipped: $1"; exit "$SKIPPED"; }
 # Does this run have only a seeded part of the slow checks?
 is_part() { [ -n "${IDEMPROOF_CI_SEED:-}" ]; }
 
-# Prints the argument that the seed draws.
-one_of() { shift $((IDEMPROOF_CI_SEED % $#)); echo "$1"; }
+# Prints the argument that the seed draws. It changes once in a round of turns, so a step that takes turns meets each one.
+one_of() { shift $((IDEMPROOF_CI_SEED / TURNS % $#)); echo "$1"; }
+
+# is_turn <number below TURNS>
+is_turn() { [ $((IDEMPROOF_CI_SEED % TURNS)) = "$1" ]; }
 
 # step <name> <command…>: counts as one result, unless the command records the results of its parts.
 step() {
@@ -57,7 +62,7 @@ summary() {
   skipped=$(grep -c '^skipped ' "$results")
   if grep -q '^file ' "$results"; then echo "== the slowest test files"; fi
   sed -n 's/^file //p' "$results" | sort -rn | awk -v most="$SLOWEST_FILES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
-  if grep -q '^left ' "$results"; then echo "== not run: only \`.ci/run all\` runs these"; fi
+  if grep -q '^left ' "$results"; then echo "== left out: \`.ci/run all\` runs these"; fi
   sed -n 's/^left /  /p' "$results" | sort -u
   echo "== summary, $SECONDS s$(is_part && echo ", IDEMPROOF_CI_SEED=$IDEMPROOF_CI_SEED")"
   sed -n 's/^timed //p' "$results"

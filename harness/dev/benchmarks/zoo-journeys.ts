@@ -2,14 +2,8 @@
  * Does a journey of one request find the defects that operations find? `node dist/harness/dev/benchmarks/zoo-journeys.js
  * [id…]` prints the failures of each target of the zoo with a key. Each command follows only if the one before it passes.
  */
-import { spawnSync } from "node:child_process";
-import { mkdir } from "node:fs/promises";
-import { join, resolve } from "node:path";
-import { readReport } from "../../api/reports/report-file.ts";
-import { type ZooTarget, zooTargets } from "../../api/target/targets.ts";
-import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
-import { MAIN } from "../testing/command.ts";
-import { writeJourneyOf } from "../testing/zoo-journey.ts";
+import { zooTargets } from "../../api/target/targets.ts";
+import { runAsJourney } from "../testing/zoo-journey-run.ts";
 
 const COMMANDS = ["run . --quick --bail", "run . --bail", "fuzz . --seed 1 --budget 90s"];
 
@@ -19,20 +13,10 @@ const targets = (await zooTargets()).filter(
 );
 
 for (const target of targets) {
-  const cwd = resolve("reports", "latest", "zoo-journeys", target.id);
-  await mkdir(cwd, { recursive: true });
-  if ((await writeJourneyOf(target.path, cwd, isAboutCalls(target))) === undefined) continue;
-  let [last, status]: [string, number | null] = ["", 0];
   for (const command of COMMANDS) {
-    if (status !== 0) break;
-    [last, status] = [command, spawnSync(process.execPath, [MAIN, ...command.split(" ")], { cwd }).status];
+    const ran = await runAsJourney(target, command);
+    if (ran?.code === 0 && command !== COMMANDS.at(-1)) continue;
+    if (ran) process.stdout.write(`${[target.id, command, `exit ${ran.code}`, ran.failures.join("; ")].join("\t")}\n`);
+    break;
   }
-  const report = await readReport(join(cwd, "reports", "latest", "report.json")).catch(() => undefined);
-  const failures = report ? toldCauses(report).filter(({ isAdvice }) => !isAdvice) : [];
-  const words = failures.map(({ lead }) => lead.route?.problem ?? `${lead.invariant} in ${lead.scenario}`);
-  process.stdout.write(`${[target.id, last, `exit ${status}`, words.join("; ")].join("\t")}\n`);
-}
-
-function isAboutCalls({ declared, seenIn }: ZooTarget): boolean {
-  return [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b/.test(id));
 }

@@ -1,9 +1,10 @@
 /** Ends a test run with the reasons for its skips, and gives CI the result of each test and the time of each file. */
 import type { Reporter, TestCase, TestModule } from "vitest/node";
 import { counted } from "../../core/counted.ts";
-import type { Need } from "./needs.ts";
-import type { LeftOut } from "./part.ts";
+import { NEEDS, type Need } from "./needs.ts";
 import { recordResult } from "./results.ts";
+import { recordCosts, type TimedFile } from "./test-costs.ts";
+import type { LeftOut } from "./test-turns.ts";
 
 export function closingReporter(missing: ReadonlyMap<string, Need>, leftOut: LeftOut): Reporter {
   const lackedBy = (test: TestCase): readonly Need[] => test.tags.flatMap((tag) => missing.get(tag) ?? []);
@@ -12,22 +13,18 @@ export function closingReporter(missing: ReadonlyMap<string, Need>, leftOut: Lef
 
   function recordFile(file: TestModule): void {
     const path = file.relativeModuleId;
-    const texts = leftOut.texts.get(path) ?? [];
-    const all = [...file.children.allTests()];
-    const tests = all.filter((test) => !hasOtherStep(test));
-    const left = tests.filter((test) => test.result().state === "skipped" && texts.some((text) => has(test, text)));
+    const names = leftOut.get(path) ?? [];
+    const tests = [...file.children.allTests()].filter((test) => !hasOtherStep(test));
+    const left = tests.filter((test) => test.result().state === "skipped" && names.includes(test.fullName));
     for (const test of tests) if (!left.includes(test)) recordTest(test, lackedBy(test));
     if (left.length > 0) recordResult("left", `${path}: ${left.length} of ${counted(tests.length, "test")}`);
     if (file.errors().length > 0) recordResult("failed", path);
     recordResult("file", `${Math.round(file.diagnostic().duration / 1000)} ${path}`);
-    for (const text of texts.filter((one) => !all.some((test) => has(test, one))))
-      process.stdout.write(`nightly-tests.ts lists "${text}", but ${path} has no such test.\n`);
   }
 
   return {
     onTestRunEnd(modules: readonly TestModule[]) {
       for (const file of modules) recordFile(file);
-      for (const path of leftOut.files) recordResult("left", path);
       const tests = modules.flatMap(({ children }) => [...children.allTests()]);
       const lacking = tests.filter((test) => lackedBy(test).length > 0);
       if (lacking.length === 0) return;
@@ -37,8 +34,17 @@ export function closingReporter(missing: ReadonlyMap<string, Need>, leftOut: Lef
   };
 }
 
-function has({ fullName }: TestCase, text: string): boolean {
-  return fullName.includes(text);
+export function costReporter(project: string): Reporter {
+  return { onTestRunEnd: (modules) => recordCosts(project, modules.filter((file) => file.ok()).map(timed)) };
+}
+
+function timed(file: TestModule): TimedFile {
+  const tests = [...file.children.allTests()].map((test) => {
+    // A test with a step of its own does not share the machine, so its time is not that of one worker.
+    const isMeasured = test.result().state === "passed" && !test.tags.some((tag) => NEEDS[tag]?.hasOwnStep);
+    return { name: test.fullName, ...(isMeasured && { seconds: (test.diagnostic()?.duration ?? 0) / 1000 }) };
+  });
+  return { path: file.relativeModuleId, seconds: file.diagnostic().duration / 1000, tests };
 }
 
 function recordTest(test: TestCase, lacked: readonly Need[]): void {

@@ -33,13 +33,13 @@ test.each([
 
 test("the summary names the slowest files and what was left out, and counts neither", async () => {
   const { stdout } = await steps("f() { record file 2 fast; record file 10 slow; record left the zoo; }; step a f");
-  expect(stdout).toMatch(/ 10 s {2}slow\n +2 s {2}fast\n== not run: .*all.*\n {2}the zoo\n/);
+  expect(stdout).toMatch(/ 10 s {2}slow\n +2 s {2}fast\n== left out: .*all.*\n {2}the zoo\n/);
   expect(stdout).toMatch(/\n1 passed, 0 failed\n$/);
 });
 
-test("a seed draws each argument in turn, and the summary names it", async () => {
-  const { stdout } = await steps("for IDEMPROOF_CI_SEED in 3 4 5; do one_of a b c; done");
-  expect(stdout).toMatch(/^a\nb\nc\n== summary, .*IDEMPROOF_CI_SEED=5\n/);
+test("a step that takes turns draws each argument, and the summary names the seed", async () => {
+  const { stdout } = await steps("for IDEMPROOF_CI_SEED in {0..8}; do is_turn 1 && one_of a b c; done");
+  expect(stdout).toMatch(/^a\nb\nc\n== summary, .*IDEMPROOF_CI_SEED=8\n/);
 });
 
 test.each([

@@ -5,6 +5,8 @@ import { expect, test } from "vitest";
 import { PROJECT, runProcess } from "../testing/command.ts";
 import { FIXTURES } from "../testing/released-files.ts";
 import { temporaryFiles } from "../testing/temporary-files.ts";
+import { readCosts } from "./test-costs.ts";
+import { leftOutOf } from "./test-turns.ts";
 
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
 
@@ -92,20 +94,19 @@ test("where every test must run, a skip fails, unless another step runs the test
   expect(code).toBe(1);
 });
 
-test("with a seed, nightly tests are named as left out, and a test of another file is never left out unseen", async () => {
-  const file = (...names: string[]) =>
-    `import { test } from "vitest"; for (const name of ${JSON.stringify(names)}) test(name, () => {});`;
-  const files = {
-    "dist/harness/cli/tutorial.long.test.js": file("whole"),
-    "dist/harness/cli/late-calls.long.test.js": file("names: 'yes'", "names: 'no'"),
-    "dist/other.long.test.js": file("--resume keeps"),
-  };
+test("a test whose turn it is not is named as left out, and a new test and a new file run", async () => {
+  const isInSuite = (name: string): boolean => name.split(" > ").length === 2;
+  const leftOut = [...leftOutOf(readCosts(PROJECT), 7)];
+  const [path = "", names = []] = leftOut.find(([one, all]) => one.includes(".long.") && all.some(isInSuite)) ?? [];
+  const name = names.find(isInSuite) ?? "";
+  const [suite, title] = name.split(" > ").map((part) => JSON.stringify(part));
+  const file = `import { describe, test } from "vitest"; describe(${suite}, () => { test(${title}, () => {}); });`;
+  const files = { [path]: `${file} test("new", () => {});`, "dist/added.long.test.js": file };
   const { code, results } = await vitest(files, "fail", "7");
-  expect(results.filter((line) => /tutorial|late-calls|other/.test(line))).toEqual([
-    "failed dist/other.long.test.js > --resume keeps: did not run",
-    "left dist/harness/cli/late-calls.long.test.js: 1 of 2 tests",
-    "left dist/harness/cli/tutorial.long.test.js",
-    expect.stringMatching(/^passed .*late-calls.* > names/),
+  expect(results).toEqual([
+    `left ${path}: 1 of 2 tests`,
+    `passed dist/added.long.test.js > ${name}`,
+    `passed ${path} > new`,
   ]);
-  expect(code).toBe(1);
+  expect(code).toBe(0);
 });

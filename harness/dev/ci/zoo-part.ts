@@ -5,7 +5,7 @@
  */
 import { drawn } from "./part.ts";
 
-interface Group {
+export interface Group {
   /** How many of them a run has. */
   readonly count: number;
   readonly ids: readonly string[];
@@ -47,6 +47,79 @@ export const STABLE_CLIENTS: readonly Group[] = [
   { count: 1, ids: ["correct-javascript", "correct-python"] },
   { count: 4, ids: ["no-key", "key-per-attempt", "key-in-memory", "constant-key", "body-changes"] },
 ];
+
+/** A journey of one request fails these with `--quick`. */
+export const BROKEN_JOURNEYS: readonly Group[] = [
+  // By a repeat or a held race.
+  {
+    count: 2,
+    ids: [
+      "check-then-act",
+      "lock-without-second-look",
+      "mail-on-replay",
+      "no-fingerprint",
+      "receipt-appended-again",
+      "region-decides",
+      "scope-without-caller",
+      "snapshot-hides-winner",
+      "total-per-delivery",
+    ],
+  },
+  // By a fault or a check of the contract.
+  {
+    count: 1,
+    ids: [
+      "expiry-in-second-step",
+      "original-headers-lost",
+      "provider-key-per-attempt",
+      "record-outside-transaction",
+      "refund-key-per-attempt",
+      "refund-not-retried",
+      "release-on-timeout",
+      "second-database-skipped",
+      "statement-retried-alone",
+      "success-forgotten",
+      "throttle-taken-for-decline",
+      "validation-error-blocks-key",
+    ],
+  },
+  // These are slower, so only `.ci/run all` has them.
+  {
+    count: 0,
+    ids: [
+      "affected-rows-misread",
+      "amount-rounded",
+      "blind-takeover",
+      "claim-lasts-a-day",
+      "claim-without-lease",
+      "cleanup-deletes-live-claim",
+      "collation-folds-keys",
+      "complete-without-condition",
+      "decline-retried",
+      "disconnect-releases-key",
+      "failed-key-taken-twice",
+      "fresh-downstream-key",
+      "insert-ignore-truncates",
+      "internal-header-obeyed",
+      "invalid-requests-collide",
+      "job-done-before-work",
+      "job-outside-commit",
+      "job-repeats-steps",
+      "key-ends-with-job",
+      "key-suffix-collides",
+      "lease-on-app-clock",
+      "lease-shorter-than-work",
+      "long-answer-cut",
+      "process-local-store",
+      "reconciler-guesses",
+      "rejection-overwrites-record",
+      "server-error-stored",
+      "state-checked-before-key",
+    ],
+  },
+];
+
+export const CORRECT_JOURNEYS: readonly Group[] = [{ count: 1, ids: ["reference", "insert-and-catch"] }];
 
 export function partOf(groups: readonly Group[], seed: number): readonly string[] {
   return groups.flatMap(({ ids, count }) => drawn(ids, count, seed));

@@ -1,0 +1,51 @@
+/** The recorded costs of the slow live tests. `IDEMPROOF_TEST_COSTS=record` updates them for the tests of a run. */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** Seconds of one worker, by the full name of a test. Null: only `.ci/run all` runs the test. */
+export type FileCosts = Readonly<Record<string, number | null>>;
+/** By the path of the built file. */
+export type TestCosts = Readonly<Record<string, FileCosts>>;
+
+export interface TimedFile {
+  readonly path: string;
+  readonly seconds: number;
+  /** A test has no seconds if this run says nothing about its cost. */
+  readonly tests: readonly { readonly name: string; readonly seconds?: number }[];
+}
+
+const PATH = "harness/dev/ci/test-costs.json";
+/** A faster file gets no entry, so it always runs. */
+const SLOW_FILE_SECONDS = 8;
+
+export function readCosts(project: string): TestCosts {
+  return JSON.parse(readFileSync(join(project, PATH), "utf8")) as TestCosts;
+}
+
+export function recordCosts(project: string, files: readonly TimedFile[]): void {
+  const costs = { ...readCosts(project) };
+  for (const file of files) costs[file.path] = costsOf(file, costs[file.path] ?? {});
+  const kept = Object.entries(costs)
+    .filter(([path, tests]) => isSlow(tests) && existsSync(join(project, path)))
+    .sort(([one], [other]) => (one < other ? -1 : 1));
+  writeFileSync(join(project, PATH), `${JSON.stringify(Object.fromEntries(kept), null, 2)}\n`);
+}
+
+/** The tests share the time of their file. So a setup counts, and concurrent tests do not count twice. */
+export function costsOf(file: TimedFile, before: FileCosts): FileCosts {
+  const scale = file.seconds / (sumOf(file.tests.map(({ seconds }) => seconds)) || 1);
+  const entries = file.tests.flatMap(({ name, seconds }) => {
+    const ofName = sumOf(file.tests.filter((test) => test.name === name).map((test) => test.seconds));
+    const cost = seconds === undefined || before[name] === null ? before[name] : Math.round(ofName * scale * 10) / 10;
+    return cost === undefined ? [] : [[name, cost] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+export function sumOf(costs: readonly (number | null | undefined)[]): number {
+  return costs.reduce<number>((sum, cost) => sum + (cost ?? 0), 0);
+}
+
+function isSlow(tests: FileCosts): boolean {
+  return Object.values(tests).includes(null) || sumOf(Object.values(tests)) >= SLOW_FILE_SECONDS;
+}

@@ -1,0 +1,81 @@
+/**
+ * Deals the slow live tests into turns of equal cost, of which a seed runs one. More tests make more turns, so a run
+ * does not grow. A test without a recorded cost always runs.
+ */
+import { sumOf, type TestCosts } from "./test-costs.ts";
+
+/** The full names of the tests that a run leaves out, by the path of the built file. */
+export type LeftOut = ReadonlyMap<string, readonly string[]>;
+
+/** Neighbours in one file, which run together. */
+interface Batch {
+  readonly path: string;
+  readonly names: string[];
+  seconds: number;
+}
+
+/** The budget of one turn. Three workers share it. */
+export const TURN_SECONDS = 1_450;
+/** One worker runs a batch. A longer one would leave the other workers idle at the end. */
+const BATCH_SECONDS = 100;
+
+/** Tests that have one of these in their path or name always run. */
+const ALWAYS = [
+  // The data of users.
+  /safety|sandbox|project-copy|(existing|given)-server|nothing of the user's|nothing is sent before|never sent to|allowHost/,
+  // Their secrets.
+  /secrets|kept-secret|(no|its) (secret|password)|no file contains/,
+  // Earlier releases.
+  /release[\w.-]*\.test|(first|earlier|former) release/,
+  // Each fault, each invariant, and the first commands that a user types.
+  /harness\/faults\/|simulated-server|cli\/readme/,
+];
+
+export function leftOutOf(costs: TestCosts, seed: number | null): LeftOut {
+  if (seed === null) return new Map();
+  const turns = turnsOf(costs);
+  const turn = turns[seed % turns.length] ?? [];
+  const runs = (path: string, name: string): boolean =>
+    alwaysRuns(path, name) || turn.some((batch) => batch.path === path && batch.names.includes(name));
+  return new Map(
+    Object.entries(costs).map(([path, tests]) => [path, Object.keys(tests).filter((name) => !runs(path, name))]),
+  );
+}
+
+/** The most expensive batch goes first, and each goes to the cheapest turn. */
+export function turnsOf(costs: TestCosts): readonly (readonly Batch[])[] {
+  const batches = batchesOf(costs).sort((one, other) => other.seconds - one.seconds);
+  const turns = Array.from({ length: Math.ceil(secondsOf(batches) / TURN_SECONDS) || 1 }, (): Batch[] => []);
+  for (const batch of batches)
+    turns.reduce((cheapest, turn) => (secondsOf(turn) < secondsOf(cheapest) ? turn : cheapest)).push(batch);
+  return turns;
+}
+
+/** Matches all other names. Vitest reports a name with " > " after its suite, but matches it with a space there. */
+export function patternWithout(names: readonly string[]): RegExp {
+  const literals = names.map((name) => name.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&").replaceAll(" > ", " (?:> )?"));
+  return new RegExp(`^(?!(?:${literals.join("|")})$)`);
+}
+
+function alwaysRuns(path: string, name: string): boolean {
+  return ALWAYS.some((pattern) => pattern.test(`${path} ${name}`));
+}
+
+function batchesOf(costs: TestCosts): Batch[] {
+  const batches: Batch[] = [];
+  for (const [path, tests] of Object.entries(costs)) {
+    for (const [name, seconds] of Object.entries(tests)) {
+      if (seconds === null || alwaysRuns(path, name)) continue;
+      const last = batches.at(-1);
+      if (last?.path === path && last.seconds + seconds <= BATCH_SECONDS) {
+        last.names.push(name);
+        last.seconds += seconds;
+      } else batches.push({ path, names: [name], seconds });
+    }
+  }
+  return batches;
+}
+
+function secondsOf(batches: readonly Batch[]): number {
+  return sumOf(batches.map(({ seconds }) => seconds));
+}
