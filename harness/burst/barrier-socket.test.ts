@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { isWhole, type RawConnection, RawServer, until } from "../dev/testing/raw-server.ts";
 import type { Barrier } from "../model/run/event.ts";
@@ -21,7 +21,7 @@ for (const barrier of barriers) {
     `${barrier}: of %s only the bytes behind the barrier are missing`,
     async (_, request) => {
       await using server = await RawServer.start(wholeResponse);
-      const exchange = openExchange(server.url, request, { barrier, timeoutMs: 5_000 });
+      const exchange = openExchange(server.url, request, { barrier, timeoutMs: 60_000 });
       await exchange.atBarrier;
       for (let times = 0; times < WAKE_BYTES; times += 1) exchange.wake();
       const expected = await settledReceipt(server);
@@ -43,7 +43,10 @@ test("each wake sends one more byte, and the release sends the rest", async () =
     [WAKE_BYTES + 1, '{"amount":1999'],
   ] as const) {
     await using server = await RawServer.start(wholeResponse);
-    const exchange = openExchange(server.url, post('{"amount":1999}'), { barrier: "last-body-byte", timeoutMs: 5_000 });
+    const exchange = openExchange(server.url, post('{"amount":1999}'), {
+      barrier: "last-body-byte",
+      timeoutMs: 60_000,
+    });
     await exchange.atBarrier;
     for (let times = 0; times < wakes; times += 1) exchange.wake();
     expect(await settledReceipt(server)).toSatisfy((all: string) => all.endsWith(`\r\n\r\n${arrived}`));
@@ -56,7 +59,7 @@ test("each wake sends one more byte, and the release sends the rest", async () =
 
 test("a release before the request waits at its barrier sends the whole request", async () => {
   await using server = await RawServer.start(wholeResponse);
-  const exchange = openExchange(server.url, post("{}"), { barrier: "last-body-byte", timeoutMs: 5_000 });
+  const exchange = openExchange(server.url, post("{}"), { barrier: "last-body-byte", timeoutMs: 60_000 });
   exchange.release();
   expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 201 });
 });
@@ -67,7 +70,7 @@ test("a large response is complete although the connection closes after it", asy
     if (!isWhole(connection.received())) return;
     connection.socket.end(`HTTP/1.1 200 OK\r\ncontent-length: ${body.length}\r\nconnection: close\r\n\r\n${body}`);
   });
-  const options = { barrier: "none", timeoutMs: 5_000, bytesMax: 4_000_000 } as const;
+  const options = { barrier: "none", timeoutMs: 60_000, bytesMax: 4_000_000 } as const;
   const exchanges = Array.from({ length: 8 }, () => openExchange(server.url, post("{}"), options));
   for (const exchange of exchanges) {
     await exchange.atBarrier;
@@ -93,6 +96,8 @@ async function settledReceipt(server: RawServer): Promise<string> {
   do {
     before = server.received;
     await sleep(50);
+    // After a stall, the timer fires before the sockets are read.
+    await setImmediate();
   } while (server.received !== before);
   return before;
 }

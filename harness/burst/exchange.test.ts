@@ -2,12 +2,11 @@ import { execFile } from "node:child_process";
 import { createServer as createHttp } from "node:http";
 import { createServer as createHttps } from "node:https";
 import type { AddressInfo, Server } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { selfSigned } from "../dev/testing/certificate.ts";
 import { CREATED, created, indeterminate, REQUEST } from "../dev/testing/raw-responses.ts";
-import { countOf, isWhole, RawServer, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
+import { countOf, isWhole, RawServer, until, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
 
@@ -19,9 +18,11 @@ afterAll(() => certificate[Symbol.dispose]());
 
 test("the limit counts from the release", async () => {
   await using server = await RawServer.start(({ socket, received }) => isWhole(received()) && socket.write(CREATED));
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: SHORT_MS });
   await exchange.atBarrier;
-  await sleep(2 * SHORT_MS);
+  await vi.advanceTimersByTimeAsync(2 * SHORT_MS);
   exchange.release();
   expect(await exchange.outcome).toMatchObject(created);
 });
@@ -93,7 +94,7 @@ test("a request does not ask for a close, which would reset the connection of a 
   await untilNothingIsOpen(server);
 });
 
-test.each<[string, (exchange: Exchange) => unknown]>([
+test.each<[string, (exchange: Exchange, server: RawServer) => unknown]>([
   ["before the release", (exchange) => exchange.abort()],
   [
     "in the tick of the release",
@@ -104,9 +105,10 @@ test.each<[string, (exchange: Exchange) => unknown]>([
   ],
   [
     "while the service works",
-    (exchange) => {
+    async (exchange, server) => {
       exchange.release();
-      setTimeout(exchange.abort, 50);
+      await until("the whole request", () => server.received.endsWith(REQUEST.body));
+      exchange.abort();
     },
   ],
 ])("the client hangs up %s", async (_, hangUp) => {
@@ -114,7 +116,7 @@ test.each<[string, (exchange: Exchange) => unknown]>([
   const timers = countOf("Timeout");
   const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   await exchange.atBarrier;
-  hangUp(exchange);
+  await hangUp(exchange, server);
   expect(await exchange.outcome).toEqual(indeterminate("aborted"));
   exchange.abort();
   exchange.release();
@@ -199,7 +201,7 @@ async function firedByTrustingProcess(url: URL): Promise<unknown> {
     import { openExchange } from ${JSON.stringify(new URL("./exchange.js", import.meta.url).href)};
     const outcomes = [];
     for (const barrier of ["last-body-byte", "last-header-byte", "none"]) {
-      const exchange = openExchange(new URL(${JSON.stringify(url.href)}), ${JSON.stringify(REQUEST)}, { barrier, timeoutMs: 5_000 });
+      const exchange = openExchange(new URL(${JSON.stringify(url.href)}), ${JSON.stringify(REQUEST)}, { barrier, timeoutMs: 60_000 });
       await exchange.atBarrier;
       exchange.release();
       outcomes.push(await exchange.outcome);

@@ -198,8 +198,9 @@ test.each<[string, HttpRequest]>([
   using connection = new Http2Connection(server.url);
   const exchange = connection.open(request, { barrier: "http2", timeoutMs: LONG_MS });
   expect(await connection.settle()).toBe(true);
-  await sleep(30);
-  expect({ begun, body, isWhole }).toEqual({ begun: 1, body: request.body.slice(0, -1), isWhole: false });
+  await expect
+    .poll(() => ({ begun, body, isWhole }))
+    .toEqual({ begun: 1, body: request.body.slice(0, -1), isWhole: false });
   exchange.release();
   expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 200 });
   expect(body).toBe(request.body);

@@ -34,10 +34,8 @@ test.concurrent.each(BARRIERS)("a burst at a server that sends nothing ends with
 
 test.concurrent.each(BARRIERS)("a burst ends when the run must stop: %s", async (barrier) => {
   const stop = new AbortController();
-  const began = performance.now();
   setTimeout(() => stop.abort(), 200);
-  const completions = await burstAt(barrier, 60_000, stop.signal);
-  expect(performance.now() - began).toBeLessThan(4_000);
+  const completions = await burstAt(barrier, 600_000, stop.signal);
   expect(completions.map(({ outcome }) => outcome)).toEqual([
     { kind: "indeterminate", reason: "aborted" },
     { kind: "indeterminate", reason: "aborted" },

@@ -34,7 +34,7 @@ test("a failure shows its trace, and `again --keep` prints lines that make it ha
   // The key may be claimed until its lease ends.
   const send = async () => (await runProcess("sh", ["-c", script], {})).stdout;
   await vi.waitUntil(async () => (await send()).includes(" 201 "), { timeout: 60_000, interval: 500 });
-  await vi.waitFor(() => expect(text).toMatch(/^call to .*: executed$/m));
+  await vi.waitFor(() => expect(text).toMatch(/^call to .*: executed$/m), 30_000);
   kept.kill("SIGUSR2");
   await vi.waitFor(() => expect(text).toMatch(/^playing\n.*^POST .*: 201 .*^played$/ms), { timeout: 60_000 });
   expect(text).not.toContain("Bearer");

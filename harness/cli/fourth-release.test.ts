@@ -22,9 +22,9 @@ test("a refund that is refused before its payment is no harm, and a state that w
   const { stdout, violations } = await checked("refund-group");
   expect(violations.map(({ message }) => message)).toEqual([expect.stringContaining('went back to "confirmed"')]);
   expect(stdout).toContain("The object ends in an old or wrong state");
-}, 60_000);
+});
 
 test("an event that came before the commit of its request still fails", async () => {
   const { violations } = await checked("early-event");
   expect(violations.map(({ advice }) => advice?.id)).toContain("expect-early-events");
-}, 60_000);
+});

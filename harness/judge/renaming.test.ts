@@ -33,7 +33,7 @@ test.each([
   ["groups", anyGroup],
   ["watched tables", anyWrites],
   ["queries and calls", anyRun],
-])("no name turns a failure or a question into a pass: %s", { timeout: 60_000 }, (_, histories) => {
+])("no name turns a failure or a question into a pass: %s", (_, histories) => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(histories, naming, naming, (events, one, other) => {

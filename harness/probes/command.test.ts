@@ -3,7 +3,7 @@ import { readCommand, rowsIn } from "./command.ts";
 
 const PLACE = { directory: "/", names: { postgres: "postgres://here" } };
 
-function read(command: string, timeoutMs = 5_000) {
+function read(command: string, timeoutMs = 60_000) {
   return readCommand(command, PLACE, new AbortController().signal, timeoutMs);
 }
 

@@ -34,7 +34,7 @@ test.concurrent("a command that computes for ever ends with 130, and says how to
   expect(output).toContain("check blocked/out/history.ndjson --report-dir blocked/out");
   expect(output).not.toContain("debugger");
   expect(existsSync(join(target, "out", "writing"))).toBe(false);
-}, 60_000);
+});
 
 test.concurrent("a run that is interrupted after its last request does not pass", async () => {
   const target = await writeTargetFolder(join(folder, "late"), {
@@ -47,10 +47,10 @@ test.concurrent("a run that is interrupted after its last request does not pass"
     verdict: "inconclusive",
     ending: "done",
   });
-}, 60_000);
+});
 
 test.concurrent("a command for effects that hangs ends with its children", async () => {
   const target = await writeTargetFolder(join(folder, "reading"), { effects: { command: "sleep 600; true" } });
   const moment = { words: "starting the replicas", afterMs: 3_000 };
   expect(await interrupted(run(target), folder, moment)).toMatchObject({ ending: 130, left: [] });
-}, 60_000);
+});

@@ -24,7 +24,7 @@ async function effectsOf(reference: string): Promise<number> {
 }
 
 /** The timeout for events that come soon, on a busy machine. */
-const PATIENCE = { timeout: 10_000 };
+const PATIENCE = { timeout: 30_000 };
 
 const statusesOf = (answers: readonly Answer[]): number[] => [...new Set(answers.map(({ status }) => status))].sort();
 
@@ -338,7 +338,7 @@ describe.each(stores)("with $name", (store: Store) => {
       await vi.waitFor(async () => {
         const { rows } = await database.pool.query("select from pg_locks where not granted");
         expect(rows.length).toBeGreaterThan(0);
-      });
+      }, PATIENCE);
       await session.query(end);
       await session.end();
       expect(first.won).toBe(true);

@@ -10,7 +10,7 @@ import { Processor } from "./testing/processor.ts";
 import { headersOf, orderNamed } from "./testing/service.ts";
 
 /** The timeout for events that come soon, on a busy machine. */
-const PATIENCE = { timeout: 10_000 };
+const PATIENCE = { timeout: 30_000 };
 
 let database: Database;
 beforeAll(async () => {

@@ -65,7 +65,7 @@ test("for all results of three parts, one summary and one last line agree with t
     const junit = junitReport(whole.report);
     expect([junit.includes("<failure"), code === 1 || junit.includes("<error")]).toEqual([code === 1, true]);
   }
-}, 60_000);
+});
 
 test.each([
   [new Failure("not-ready", "it does not start"), [2, "ERROR"], [2, "ERROR"]],

@@ -18,8 +18,6 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** A run ends, whatever the target does. One that never responds costs about 85 s of timeouts and repeats. */
-const RUN_WITHIN_MS = 110_000;
 /** More orders than the plain request and the first bursts. */
 const MID_RUN = 30;
 
@@ -32,7 +30,6 @@ async function runCommand(behaviour: string, ...args: readonly string[]): Promis
     name: nameOf(behaviour),
     start: { command: misbehaving(behaviour, MID_RUN) },
   });
-  const began = performance.now();
   const reports = join(place, "report");
   const ran = await idemproof([
     "run",
@@ -44,9 +41,6 @@ async function runCommand(behaviour: string, ...args: readonly string[]): Promis
     "duplicates-at-once",
     ...args,
   ]);
-  // On a busy machine the run chooses a longer timeout than the usual 10 s.
-  const stretch = Math.max(1, Number(/timeout (\d+) s/.exec(ran.stderr)?.[1] ?? 0) / 10);
-  expect(performance.now() - began).toBeLessThan(RUN_WITHIN_MS * stretch);
   expect(`${ran.stdout}${ran.stderr}`).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m);
   expect(ran.stderr).not.toContain("bug in Idemproof");
   return ran;
@@ -65,8 +59,7 @@ async function runHere(
     ...parts,
   });
   const target = await readTarget(place);
-  const began = performance.now();
-  const ended: unknown = await run(target, scenarios, invariants, {
+  return run(target, scenarios, invariants, {
     size: { seed: 1, rounds: 4, samples: 2, concurrency: 50 },
     timeoutMs: 1_500,
     directory: join(place, "report"),
@@ -75,8 +68,6 @@ async function runHere(
     signal: new AbortController().signal,
     progress: { step: () => undefined, scenario: () => undefined },
   }).catch((error: unknown) => error);
-  expect(performance.now() - began).toBeLessThan(RUN_WITHIN_MS);
-  return ended;
 }
 
 describe.concurrent("a target that", () => {

@@ -73,7 +73,7 @@ export class RawServer implements AsyncDisposable {
 }
 
 /** Waits until a condition is true. After the time limit, the test fails with the name of the condition. */
-export async function until(name: string, condition: () => boolean, withinMs = 3_000): Promise<void> {
+export async function until(name: string, condition: () => boolean, withinMs = 30_000): Promise<void> {
   const end = performance.now() + withinMs;
   while (!condition()) {
     if (performance.now() > end) throw new Error(`not within ${withinMs} ms: ${name}`);

@@ -19,7 +19,7 @@ const NODE_IMAGE = process.env["IDEMPROOF_NODE_IMAGE"] ?? "";
 /** A process that nothing keeps alive ends within this time. */
 const LONGER_THAN_A_START_MS = 1_000;
 /** This long after the end of its harness, nothing of a run may be left. */
-const GONE_WITHIN_MS = 5_000;
+const GONE_WITHIN_MS = 30_000;
 
 let logs = "";
 beforeAll(async () => {

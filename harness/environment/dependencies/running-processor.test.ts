@@ -32,8 +32,12 @@ test("faults reach only their marker: a 503, a stall, and a decline that a query
   const cure = await faults.instruct("op", [{ do: "fail-before" }, { do: "stall-before" }, { do: "decline" }]);
   const unused = await faults.instruct("other", [{ do: "decline" }]);
   expect((await charge(processor)).status).toBe(503);
-  await expect(charge(processor, {}, AbortSignal.timeout(2_500))).rejects.toMatchObject({ name: "TimeoutError" });
+  const stop = new AbortController();
+  const stalled = charge(processor, {}, stop.signal).catch((error: unknown) => error);
+  await expect.poll(() => results(processor)).toHaveLength(2);
   expect((await charge(processor)).status).toBe(402);
   expect(await (await query(processor)).json()).toMatchObject({ reference: "op", status: "declined" });
+  stop.abort();
+  expect(await stalled).toMatchObject({ name: "AbortError" });
   expect([await cure(), await unused()]).toEqual([{ hasFired: true }, { hasFired: false }]);
-}, 15_000);
+});

@@ -42,7 +42,7 @@ async function shell(reaper: Reaper, script: string, secrets: readonly string[] 
 }
 
 async function until(isSo: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < 200 && !(await isSo()); tries += 1) await sleep(50);
+  for (let tries = 0; tries < 600 && !(await isSo()); tries += 1) await sleep(50);
 }
 
 /** An empty directory, for `leftAfter`. */
@@ -129,7 +129,7 @@ test("a process of another program with the number of one that ended is left alo
 test("a daemon that keeps the output open does not hide the end of its starter", async () => {
   await using reaper = new Reaper();
   const { process } = await shell(reaper, "sleep 1000 & exit 4");
-  expect(await Promise.race([process.exited, sleep(5_000)])).toEqual({ code: 4, signal: null });
+  expect(await process.exited).toEqual({ code: 4, signal: null });
 });
 
 test("the log has what a process writes when it is asked to end", async () => {

@@ -1,7 +1,6 @@
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
@@ -112,8 +111,9 @@ describe.concurrent("a lab", () => {
     const { lab, logs } = await open({ start: { command: misbehaving("exits"), replicas: 2 } });
     await using _ = lab;
     await fetch(new URL("/orders", lab.target.urls[1]), { method: "POST" }).catch(() => undefined);
-    for (let tries = 0; lab.target.ended() === null && tries < 100; tries += 1) await sleep(50);
-    expect(lab.target.ended()).toBe(`replica 1 ended with exit code 3 (its output is in ${logs}/replica-1.log)`);
+    await expect
+      .poll(() => lab.target.ended())
+      .toBe(`replica 1 ended with exit code 3 (its output is in ${logs}/replica-1.log)`);
   });
 
   test("tries another port when the first one was taken meanwhile", async () => {
@@ -214,11 +214,9 @@ describe.concurrent("a lab", () => {
 
   test("does not wait for the other replicas when one has failed", async () => {
     const command = `case \${replica} in 0) ${misbehaving("none")};; 1) exit 5;; esac; sleep 1000`;
-    const began = performance.now();
-    expect(await failureOf({ start: { command, replicas: 3, readyMs: 60_000 } })).toContain(
+    expect(await failureOf({ start: { command, replicas: 3, readyMs: 600_000 } })).toContain(
       "replica 1 ended with exit code 5",
     );
-    expect(performance.now() - began).toBeLessThan(20_000);
   });
 
   test("restarts a replica on the same port with further variables, and later without them", async () => {

@@ -42,7 +42,7 @@ async function checkOurs({ port }: Started): Promise<void> {
   if (text !== "ours") throw new Error(`found ${text}`);
 }
 
-const OPTIONS = { name: "the server", readyMs: 10_000, signal: new AbortController().signal };
+const OPTIONS = { name: "the server", readyMs: 60_000, signal: new AbortController().signal };
 
 test("a server whose port another one took first is started again on a port of its own", async () => {
   const others: Server[] = [];
@@ -77,12 +77,12 @@ test("a server that finds every port taken is given up after three", async () =>
 });
 
 test("a server that is not ready in time is an error with the last reason and the limit's key", async () => {
-  const start = (port: number): Promise<Started> =>
-    run("late", port, "console.log('busy'); setInterval(() => {}, 1000)");
-  const check = async ({ process }: Started): Promise<void> => {
-    await expect.poll(() => lastLines(process.log), { timeout: 10_000 }).toContain("busy");
-    throw new Error("nothing is there");
+  const start = async (port: number): Promise<Started> => {
+    const started = await run("late", port, "console.log('busy'); setInterval(() => {}, 1000)");
+    await expect.poll(() => lastLines(started.process.log)).toContain("busy");
+    return started;
   };
+  const check = (): Promise<void> => Promise.reject(new Error("nothing is there"));
   const late = startOnFreePort({ ...OPTIONS, readyMs: 500, readyMsKey: "start.readyMs", start, check });
   await expect(late).rejects.toThrow(
     "the server was not ready within 500 ms (start.readyMs): nothing is there; its last lines:\n    busy",

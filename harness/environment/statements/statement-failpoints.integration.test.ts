@@ -164,7 +164,8 @@ test("a duplicate that makes the same statement is not held too", async () => {
     return performance.now() - from;
   };
   expect(await took()).toBeGreaterThanOrEqual(LONG_MS - 1);
-  expect(await took()).toBeLessThan(LONG_MS - 1);
+  // A busy machine can slow one duplicate, but a hold slows each.
+  await expect.poll(took).toBeLessThan(LONG_MS - 1);
 });
 
 test("a request that is to fail fails after its claim and before its effect", async () => {

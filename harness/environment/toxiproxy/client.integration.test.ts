@@ -77,13 +77,13 @@ let asked = 0;
  * Sends one request over a new connection, and gives up after a while. The request asks to keep the connection.
  * Otherwise the target would close it after its answer, and that would end a black hole for the answer.
  */
-async function ask(link: Link, giveUpMs = 5_000): Promise<Seen> {
+async function ask(link: Link, giveUpMs = 60_000): Promise<Seen> {
   asked += 1;
   const path = `/${asked}`;
   const agent = new Agent({ keepAlive: true });
   const began = performance.now();
   const outgoing = request({ host: link.host, port: link.port, path, method: "POST", agent });
-  const client = await Promise.race([outcomeOf(outgoing), sleep(giveUpMs, "nothing")]);
+  const client = await Promise.race([outcomeOf(outgoing), sleep(giveUpMs, "nothing", { ref: false })]);
   outgoing.destroy();
   agent.destroy();
   return { client, isAtTarget: target.seen.has(path), ms: performance.now() - began };
@@ -137,13 +137,14 @@ test.each(EFFECTS.map((effect, number) => [`${effect[0].toxic} ${effect[0].direc
     const link = await toxiproxy.openLink({ name: `effect-${number}`, upstream: target.upstream });
     expect(await ask(link)).toMatchObject({ client: PLAIN, isAtTarget: true });
     const heal = await link.add(toxic);
-    const seen = await ask(link, 1_000 + ms);
+    const seen = await ask(link, client === "nothing" ? 1_000 : undefined);
     expect(seen).toMatchObject({ client, isAtTarget });
     expect(seen.ms).toBeGreaterThanOrEqual(ms);
     await heal();
     const healed = await ask(link);
     expect(healed).toMatchObject({ client: PLAIN, isAtTarget: true });
-    if (ms > 0) expect(healed.ms).toBeLessThan(ms);
+    // A busy machine can slow one request, but a toxic slows each.
+    if (ms > 0) await expect.poll(async () => (await ask(link)).ms).toBeLessThan(ms);
     await link.close();
     expect(await accepts(link.port)).toBe(false);
   },
@@ -157,7 +158,7 @@ test("a link that is cut refuses connections and closes open ones, and is healed
   });
   await new Promise((resolve) => socket.once("connect", resolve));
   const heal = await link.cut();
-  expect(await Promise.race([closed, sleep(1_000, false)])).toBe(true);
+  expect(await closed).toBe(true);
   expect(await ask(link)).toMatchObject({ client: "ECONNREFUSED", isAtTarget: false });
   await heal();
   expect(await ask(link)).toMatchObject({ client: PLAIN, isAtTarget: true });
@@ -172,7 +173,7 @@ test("two toxics of one kind add up, and each is healed alone", async () => {
   await first();
   expect((await ask(link)).ms).toBeGreaterThanOrEqual(245);
   await second();
-  expect((await ask(link)).ms).toBeLessThan(245);
+  await expect.poll(async () => (await ask(link)).ms).toBeLessThan(245);
   await link.close();
 });
 

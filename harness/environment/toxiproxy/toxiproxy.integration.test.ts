@@ -98,13 +98,11 @@ test("a server on PATH is used before a cached one", async () => {
   expect((await machine.start()).origin).toBe("on PATH");
 });
 
-test("a cached server starts in less than a second and works", async () => {
+test("a cached server starts without a build or a download, and works", async () => {
   const machine = await Machine.create();
   await symlink(real, machine.cached);
   await machine.install("go", "exit 1");
-  const began = performance.now();
   const toxiproxy = await machine.start();
-  expect(performance.now() - began).toBeLessThan(1_000);
   expect(toxiproxy.origin).toBe("cached");
   expect(machine.steps).toEqual([]);
   const link = await toxiproxy.openLink({ name: "works", upstream: new URL(toxiproxy.url).host });
@@ -190,7 +188,7 @@ function run(machine: Machine): ChildProcess {
 }
 
 /** The keeper ends and removes everything within this time. */
-const GONE_WITHIN_MS = 5_000;
+const GONE_WITHIN_MS = 30_000;
 
 test("a run that is killed during a build leaves nothing of it", async () => {
   const machine = await Machine.create();

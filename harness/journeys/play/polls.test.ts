@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readStatement } from "../../store-proxy/statement.ts";
 import { Polls } from "./polls.ts";
 
@@ -26,6 +26,8 @@ test("a poll is due after a write to its table, and one late poll does not chang
 });
 
 test("a poll that does not come back after a restart is no longer awaited", () => {
+  const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+  onTestFinished(() => clock.mockRestore());
   const isDueAfter = (restartAgoMs: number): boolean => {
     const polls = heard(0, 500, 1_000);
     polls.noteStart(performance.now() - restartAgoMs);

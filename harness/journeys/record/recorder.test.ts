@@ -43,7 +43,7 @@ test("a recorded upload is sent again with the same headers and bytes", async ()
   const body = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 256));
   await fetch(recorder.url, { method: "PUT", body, headers: { "If-Match": '"7"', Origin: "http://shop.test" } });
   for (const request of requests)
-    await sendOnce(service, request, { timeoutMs: 5_000, signal: new AbortController().signal });
+    await sendOnce(service, request, { timeoutMs: 60_000, signal: new AbortController().signal });
   expect(seen[0]?.headers).toEqual(expect.arrayContaining(["If-Match", '"7"', recorder.url.host]));
   expect(seen[0]?.body.equals(body)).toBe(true);
   expect(seen[1]).toEqual(seen[0]);
@@ -63,7 +63,7 @@ test("a WebSocket passes through in both directions, and is not recorded", async
   socket.write("ping");
   expect(String(await once(socket, "data"))).toBe("ping");
   expect([requests, recorder.hasUpgrades]).toEqual([[], true]);
-}, 10_000);
+});
 
 test.each(["none", "last-header-byte", "last-body-byte"] as const)(
   "a large upload and its large response are the same in a play with the barrier %s",

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { gocardless } from "../../contracts/gocardless.ts";
 import { increase } from "../../contracts/increase.ts";
 import { stripeV2 } from "../../contracts/stripe-v2.ts";
@@ -14,16 +14,17 @@ test.each(["UTC", "America/New_York"])(
   (zone) => {
     const before = process.env["TZ"];
     process.env["TZ"] = zone;
+    vi.setSystemTime("2026-12-31T23:59:58Z");
     try {
       const soon = new Date(Date.now() + 3_000).toUTCString();
       const [, day = "", month = "", year = "", time = ""] = /^\w+, (\d+) (\w+) (\d+) (\S+)/.exec(soon) ?? [];
       const asctime = `${soon.slice(0, 3)} ${month} ${String(Number(day)).padStart(2)} ${time} ${year}`;
       for (const date of [soon, asctime]) {
         const ms = retryAfterMs(responded(503, "{}", { "retry-after": date }));
-        expect(ms, date).toBeGreaterThan(1_000);
-        expect(ms, date).toBeLessThanOrEqual(3_000);
+        expect(ms, date).toBe(3_000);
       }
     } finally {
+      vi.useRealTimers();
       if (before === undefined) delete process.env["TZ"];
       else process.env["TZ"] = before;
     }

@@ -26,9 +26,10 @@ test("what plain requests add up to is known by operation, without what differs 
     const attempts = ["one", "two"].map(
       (operation) => builder.build({ operation, endpoint: "create", caller: "alice" }).attempt,
     );
-    setTimeout(() => {
+    // The first reading finds nothing.
+    server.once("request", () => {
       rows = attempts.map(({ reference }, index) => ({ of: reference, stock: "-1", balance: 9 - index }));
-    }, 200);
+    });
     expect(await plainTotals(stage, attempts)).toEqual({
       create: { request: '/orders {"reference":""}', columns: { stock: "-1" } },
     });

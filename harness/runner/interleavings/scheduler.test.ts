@@ -51,7 +51,7 @@ test("when the time is over, requests are no longer held", async () => {
   await using one = await start();
   await using other = await start();
   const requests = await requestsOf([one, other], "a", 200);
-  const scheduled = await runInterleaving(requests, { moves: [] }, schedulerOptions({ until: performance.now() + 20 }));
+  const scheduled = await runInterleaving(requests, { moves: [] }, schedulerOptions({ until: performance.now() }));
   expect(scheduled.isCutShort).toBe(true);
   expect(scheduled.steps.length).toBeLessThan(400);
 });

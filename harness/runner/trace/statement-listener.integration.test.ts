@@ -46,7 +46,7 @@ test.each([
   await client.query("begin");
   await client.query("select key from keys");
   await client.end();
-  await vi.waitFor(() => expect(heard.all.at(-1)?.step.type).toBe("disconnect"));
+  await vi.waitFor(() => expect(heard.all.at(-1)?.step.type).toBe("disconnect"), 30_000);
   const steps = heard.all.map(({ step }) => step);
   const words = steps.map((step) =>
     step.type === "statement"

@@ -12,7 +12,7 @@ import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
 
 /** This long after the end of Idemproof's process, nothing of a run may be left. */
-const GONE_WITHIN_MS = 5_000;
+const GONE_WITHIN_MS = 30_000;
 
 let folder = "";
 let logs = "";

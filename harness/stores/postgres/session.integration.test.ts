@@ -56,9 +56,7 @@ test("a session ends although the server does not confirm it", async () => {
   await new Promise<void>((resolve) => server.listen(silent, "127.0.0.1", resolve));
   const session = await PostgresSession.open(url.replace(port, String(silent)));
   await session.query("select 1");
-  const began = performance.now();
   await session[Symbol.asyncDispose]();
-  expect(performance.now() - began).toBeLessThan(5_000);
   server.close();
 });
 

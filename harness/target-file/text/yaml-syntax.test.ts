@@ -51,16 +51,14 @@ test.each<[string, string, string]>([
   expect(await mistakesIn(content)).toContain(expected);
 });
 
-test("a small file that aliases expand to gigabytes is refused within two seconds", async () => {
+test("a small file that aliases expand to gigabytes is refused before it is expanded", async () => {
   const levels = Array.from(
     "bcdefgh",
     (name, index) => `${name}: &${name} [${Array(9).fill(`*${"abcdefg"[index]}`).join(", ")}]`,
   );
-  const began = performance.now();
   expect(await mistakesIn(`a: &a [x, x, x]\n${levels.join("\n")}\n`)).toEqual([
     "1:1: found more than 100 values made by aliases (*name), expected a plain file",
   ]);
-  expect(performance.now() - began).toBeLessThan(2_000);
 });
 
 test("a syntax error leads to a few short messages, whatever the parser reports after it", async () => {

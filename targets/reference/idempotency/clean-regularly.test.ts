@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { cleanRegularly } from "./clean-regularly.ts";
 
 /** The timeout for events that come soon, on a busy machine. */
-const PATIENCE = { timeout: 10_000 };
+const PATIENCE = { timeout: 30_000 };
 
 test("two runs never overlap, even if they take longer than the interval", async () => {
   let running = 0;

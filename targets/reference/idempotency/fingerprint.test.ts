@@ -85,10 +85,10 @@ test("two numbers have the same canonical text exactly if they are equal", () =>
 
 test("the time for a number grows linearly with its length", () => {
   const digits = 60_000;
-  const started = performance.now();
+  const before = process.cpuUsage();
   canonicalNumber(`1${"0".repeat(digits)}1`);
   canonicalNumber(`0.${"0".repeat(digits)}1`);
   canonicalNumber(`1e${"9".repeat(digits)}`);
-  // A regular expression that restarted at every zero needed four seconds for this input.
-  expect(performance.now() - started).toBeLessThan(1_000);
+  // A regular expression that restarted at every zero needed four seconds of CPU for this input.
+  expect(process.cpuUsage(before).user).toBeLessThan(1_000_000);
 });

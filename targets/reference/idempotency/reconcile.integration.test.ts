@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 
 /** The timeout for events that come soon, on a busy machine. */
-const PATIENCE = { timeout: 10_000 };
+const PATIENCE = { timeout: 30_000 };
 
 describe("the reconciler", () => {
   // Otherwise, each test would also reconcile the keys of earlier ones.

@@ -19,7 +19,7 @@ afterAll(() => {
   server.close();
 });
 
-const processor = () => ({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, timeoutMs: 10_000 });
+const processor = () => ({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, timeoutMs: 60_000 });
 const charge = (status: string, id: unknown = "ch_1"): string => JSON.stringify({ id, status });
 
 /** A response, and what it means for a call and for a status query. */
