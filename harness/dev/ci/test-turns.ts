@@ -24,7 +24,7 @@ const ALWAYS = [
   // The data of users.
   /safety|sandbox|project-copy|(existing|given)-server|nothing of the user's|nothing is sent before|never sent to|allowHost/,
   // Their secrets.
-  /secrets|kept-secret|(no|its) (secret|password)|no file contains/,
+  /secrets|kept-secret|(no|its|prints a) (secret|password)|stays out of|no file contains/,
   // Earlier releases.
   /release[\w.-]*\.test|(first|earlier|former) release/,
   // Each fault, each invariant, and the first commands that a user types.
