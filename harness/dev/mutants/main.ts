@@ -1,4 +1,5 @@
 /** `npm run test:mutants`: mutates correct services, runs each as a user would, and scores the verdicts. See README.md. */
+
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -8,6 +9,7 @@ import { recordResult } from "../ci/results.ts";
 import { MAIN } from "../testing/command.ts";
 import { GENERATED, generatedMutant, generatedNames } from "./generated.ts";
 import { type Mutant, mutantOf, namesOf, shuffled } from "./mutant.ts";
+import { plainHarmOf } from "./plain/plain-check.ts";
 import { folderOf } from "./project-folder.ts";
 import { isNewMistake, type Result, resultOf, totalsOf } from "./score.ts";
 import { readService, SERVICE_NAMES } from "./service.ts";
@@ -22,6 +24,7 @@ interface Options {
   readonly main: string;
   readonly folder?: string;
   readonly list?: true;
+  readonly plain?: true;
 }
 
 const program: Command = new Command("npm run test:mutants --")
@@ -48,6 +51,7 @@ const program: Command = new Command("npm run test:mutants --")
   .option("--main <file>", "the main.js of another build", MAIN)
   .option("--folder <path>", "where to keep the projects and their output (default: a new temporary folder)")
   .option("--list", "print the mutants with their labels, and run none")
+  .option("--plain", "look for harm in the named mutants with a plain script, and not with Idemproof")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
 const options = program.parse().opts<Options>();
 
@@ -55,7 +59,11 @@ try {
   const mutants = chosenMutants();
   if (mutants.length === 0) throw new Error("found no mutant, expected a larger --count or a smaller --skip");
   if (options.list) for (const mutant of mutants) print(mutant.name, mutant.does, ...labelsOf(mutant));
-  else await scoreAll(mutants, resolve(options.folder ?? mkdtempSync(join(tmpdir(), "mutants-"))));
+  else
+    await (options.plain ? checkAll : scoreAll)(
+      mutants,
+      resolve(options.folder ?? mkdtempSync(join(tmpdir(), "mutants-"))),
+    );
 } catch (error) {
   program.error((error as Error).message);
 }
@@ -76,6 +84,19 @@ function chosenMutants(): readonly Mutant[] {
       ? generatedMutant(choice)
       : mutantOf(services.find((one) => one.name === owner) ?? readService(owner), choice);
   });
+}
+
+async function checkAll(mutants: readonly Mutant[], root: string): Promise<void> {
+  for (const mutant of mutants) {
+    const harm = await plainHarmOf(mutant, root);
+    print(
+      `${harm ? "harm" : "no harm seen"}: ${mutant.name}`,
+      mutant.does,
+      ...(harm ? [harm] : []),
+      ...labelsOf(mutant),
+    );
+    if (harm && mutant.harmless) process.exitCode = 1;
+  }
 }
 
 async function scoreAll(mutants: readonly Mutant[], root: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** Runs a mutant as a user would: `init` with its smoke test, and then `run --quick`. */
+/** Runs a mutant as a user would: `init` with its smoke test, and a quick run. Without answers, `init --run` does both. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
@@ -43,26 +43,22 @@ export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions
     .flatMap((value) => /(?<=\$\{dependency\.)\w+/.exec(value) ?? [])
     .flatMap((name) => ["--dependency", name]);
   const flags = ["--start", start, ...(migrate ? ["--migrate", migrate] : []), ...variables, ...mocks];
-  const init = await idemproof("init", "--yes", "--record-command", "node smoke.mjs", ...flags);
-  if (init.code !== 0) {
-    const [assertion] = /(?:Assertion|Timeout)Error.*/.exec(init.output) ?? [];
-    return assertion
-      ? { verdict: "invalid", line: assertion }
-      : { verdict: "error", line: lineOf(init.output, /^idemproof: (?!the sandbox).*/m) };
-  }
+  const init = ["init", "--yes", "--record-command", "node smoke.mjs", ...flags];
+  const limits = ["--bail", "--budget", BUDGET, "--seed", String(seed)];
+  if (Object.keys(answers).length === 0) return judgementOf((await idemproof(...init, "--run", ...limits)).output);
+  const { code, output } = await idemproof(...init);
+  if (code !== 0) return judgementOf(output);
   addAnswers(join(directory, "target.yaml"), answers);
-  const { output } = await idemproof(
-    "run",
-    "target.yaml",
-    "--quick",
-    "--bail",
-    "--budget",
-    BUDGET,
-    "--seed",
-    String(seed),
-  );
-  const verdict = VERDICTS[/^(PASS|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""] ?? "error";
-  return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(\?|inconclusive|PASS).*/m) };
+  return judgementOf((await idemproof("run", "target.yaml", "--quick", ...limits)).output);
+}
+
+function judgementOf(output: string): Judgement {
+  const verdict = VERDICTS[/^(PASS|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
+  if (verdict) return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(inconclusive|PASS).*/m) };
+  const [assertion] = /(?:Assertion|Timeout)Error.*/.exec(output) ?? [];
+  return assertion
+    ? { verdict: "invalid", line: assertion }
+    : { verdict: "error", line: lineOf(output, /^idemproof: (?!the sandbox).*/m) };
 }
 
 function addAnswers(path: string, answers: Mutant["service"]["answers"]): void {

@@ -5,6 +5,7 @@ build: go build -ldflags=-w -o service .
 start: exec ./service
 effects: [select count(*) from orders, select sum(amount) from orders]
 harmless:
+  key-858d: A second user with the same key gets an error. Nothing is booked, lost, or shown to the wrong user.
   transaction-de76: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
   swallow-6fe5: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
   transaction-ca93: The key has expired, so its deletion may commit alone. It needs a second connection, which matters only if the pool is full.

@@ -9,6 +9,7 @@ variations:
     server.mjs: { 'headers: { "idempotency-key": key }, body: { amount }': "body: { amount, request_id: key }" }
     smoke.mjs: { '}, { "idempotency-key":': ", request_id:" }
 harmless:
+  key-69ea: A key that another wallet has used gets an error, which rolls its booking back.
   lock-0e39: Two workers may send one mail, but with the same provider key.
   condition-a302: Two workers may send one mail, but with the same provider key.
   unique-4ebc: The lock of the wallet is a second guard, because the lookup of the key comes after it.

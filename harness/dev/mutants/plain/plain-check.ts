@@ -1,0 +1,99 @@
+/**
+ * A second opinion on a label. It runs the smoke test with duplicates and with each write failing, and compares the effects
+ * with those of a calm run. Harm that it sees is real. It pauses and kills nothing, so it may see none in a harmful mutant.
+ */
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import { Reaper } from "../../../environment/process/reaper.ts";
+import type { Mutant } from "../mutant.ts";
+import { folderOf, writeProject } from "../project-folder.ts";
+import { type PlainService, startPlainly } from "./plain-service.ts";
+import { beginTrouble, endLeases, installTriggers, stepsSoFar, type Trouble } from "./trouble.ts";
+
+interface Experiment extends Trouble {
+  readonly name: string;
+  readonly copies?: number;
+  readonly failsCall?: true;
+}
+
+const RETRIES = 3;
+/** Longer than two polls of each service. */
+const QUIET_MS = 250;
+/** A mutant may never come to rest. */
+const WAITS_MAX = 20;
+const plainFetch = globalThis.fetch;
+
+/** Undefined: it saw no harm. It replaces `fetch` of this process, so only one check may run at a time. */
+export async function plainHarmOf(mutant: Mutant, root: string): Promise<string | undefined> {
+  if (mutant.service.effects.length === 0 || /\+\w+-tables|\+poller/.test(mutant.name))
+    throw new Error(
+      `found ${mutant.name}, expected a service with \`effects\`, without new names of tables or a poller`,
+    );
+  const folder = folderOf(mutant, root);
+  const failure = await writeProject(mutant, root);
+  if (failure !== undefined) throw new Error(failure);
+  await using reaper = new Reaper();
+  await using service = await startPlainly(mutant, folder, reaper);
+  await installTriggers(service.database);
+  const run = (experiment: Experiment) =>
+    effectsAfter(experiment, service, folder, mutant.service.effects).catch((error: Error) => error);
+  const expected = await run({ name: "a calm run" });
+  if (expected instanceof Error) return `in a calm run: ${expected.message}`;
+  for (const experiment of experimentsFor(await stepsSoFar(service.database))) {
+    const actual = await run(experiment);
+    if (actual !== expected) return `after ${experiment.name}: ${actual}, not ${expected}`;
+  }
+  return undefined;
+}
+
+function experimentsFor(steps: number): readonly Experiment[] {
+  return [
+    { name: "four copies at once", copies: 4, seconds: 0.03 },
+    { name: "a failed call", failsCall: true },
+    ...Array.from({ length: steps }, (_, index) => ({ name: `an error at step ${index + 1}`, failing: index + 1 })),
+  ];
+}
+
+async function effectsAfter(
+  experiment: Experiment,
+  service: PlainService,
+  folder: string,
+  queries: readonly string[],
+): Promise<string> {
+  const { database, provider, url } = service;
+  await beginTrouble(database, experiment);
+  provider.effects.clear();
+  provider.fails = experiment.failsCall === true;
+  process.env["IDEMPROOF_URL"] = url;
+  globalThis.fetch = retrying(experiment, service);
+  await import(`${pathToFileURL(join(folder, "smoke.mjs"))}?${encodeURIComponent(experiment.name)}`).finally(() => {
+    globalThis.fetch = plainFetch;
+  });
+  await untilQuiet(service);
+  await endLeases(database);
+  await untilQuiet(service);
+  const tables = [[...provider.effects.values()]];
+  for (const text of queries) tables.push((await database.query({ text, rowMode: "array" })).rows.map(String));
+  return JSON.stringify(tables.map((rows) => rows.sort()));
+}
+
+function retrying({ copies = 1 }: Experiment, { database }: PlainService): typeof fetch {
+  return async (url, options) => {
+    for (let left = RETRIES; left > 0; left -= 1) {
+      const responses = await Promise.all(Array.from({ length: copies }, () => plainFetch(url, options)));
+      const success = responses.find(({ ok }) => ok);
+      if (success) return success;
+      await endLeases(database);
+    }
+    throw new Error(`each retry of ${new URL(String(url)).pathname} is refused`);
+  };
+}
+
+async function untilQuiet({ database }: PlainService): Promise<void> {
+  for (let left = WAITS_MAX; left > 0; left -= 1) {
+    const before = await stepsSoFar(database);
+    await sleep(QUIET_MS);
+    if ((await stepsSoFar(database)) === before) return;
+  }
+}

@@ -1,0 +1,64 @@
+/** Starts a mutant on a plain PostgreSQL, with a provider that honours keys. No proxy, mock, or judge of Idemproof takes part. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import pg from "pg";
+import { freePort } from "../../../environment/network/port.ts";
+import type { Reaper } from "../../../environment/process/reaper.ts";
+import { until } from "../../../environment/until.ts";
+import { startPostgres } from "../../../stores/postgres/postgres.ts";
+import type { Mutant } from "../mutant.ts";
+
+export interface Provider {
+  /** The path of each call that took effect, by its key. A call without a key may be lost or repeated, so it is left out. */
+  readonly effects: Map<string, string>;
+  /** The next call fails before its effect. */
+  fails: boolean;
+}
+
+export interface PlainService extends AsyncDisposable {
+  readonly url: string;
+  readonly database: pg.Client;
+  readonly provider: Provider;
+}
+
+const START_MS = 60_000;
+
+export async function startPlainly({ service }: Mutant, directory: string, reaper: Reaper): Promise<PlainService> {
+  const postgres = await startPostgres(reaper, await reaper.makeDirectory("idemproof-plain-"));
+  const provider: Provider = { effects: new Map(), fails: false };
+  const server = providerServer(provider).listen(0, "127.0.0.1").unref();
+  await once(server, "listening");
+  const providerUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const filled = (value: string): string =>
+    value.replace(/\$\{dependency\.\w+\}/, providerUrl).replace("${postgres}", postgres.url);
+  const variables = Object.fromEntries(Object.entries(service.env).map(([name, value]) => [name, filled(value)]));
+  const PORT = String(await freePort());
+  const env = { PATH: process.env["PATH"] ?? "", PORT, DATABASE_URL: postgres.url, ...variables };
+  const [log, command] = [`${directory}.plain.txt`, `${service.migrate ?? "true"} && ${service.start}`];
+  await reaper.start({ file: "sh", args: ["-c", command], env, directory, log, secrets: [], stopSignal: "SIGKILL" });
+  const url = `http://127.0.0.1:${PORT}`;
+  if (!(await until(() => fetch(`${url}/health`).then(Boolean, () => false), START_MS, 50)))
+    throw new Error(`the service did not start: see ${log}`);
+  const database = new pg.Client(postgres.url);
+  await database.connect();
+  const close = (): Promise<void> => {
+    server.close();
+    return database.end();
+  };
+  return { url, database, provider, [Symbol.asyncDispose]: close };
+}
+
+function providerServer(provider: Provider) {
+  return createServer(async (request, response) => {
+    await text(request);
+    const key = request.headers["idempotency-key"];
+    const status = provider.fails ? 503 : 200;
+    provider.fails = false;
+    if (status === 200 && key !== undefined) provider.effects.set(String(key), request.url ?? "");
+    response
+      .writeHead(status, { "content-type": "application/json" })
+      .end(JSON.stringify(status === 200 ? { id: key } : {}));
+  });
+}
