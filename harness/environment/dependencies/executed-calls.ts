@@ -29,7 +29,11 @@ export class ExecutedCalls implements RestorableStore {
   readonly #byKey = new SavedMap<Effect>();
   /** The last PUT or DELETE of each URL. */
   readonly #byUrl = new SavedMap<Effect>();
-  #notes: Required<Pick<StoreState, "guesses" | "mergedCalls">> = { guesses: [], mergedCalls: [] };
+  #notes: Required<Pick<StoreState, "guesses" | "mergedCalls" | "mismatchedCalls">> = {
+    guesses: [],
+    mergedCalls: [],
+    mismatchedCalls: [],
+  };
 
   /** `save` keeps the rest of the mock's state. */
   constructor(save: () => Restore, forwarded?: ForwardedCalls) {
@@ -67,6 +71,10 @@ export class ExecutedCalls implements RestorableStore {
 
   noteGuess(guess: GuessedReply & Route): void {
     this.#notes = { ...this.#notes, guesses: [...this.#notes.guesses, guess] };
+  }
+
+  noteMismatch(call: SeenCall): void {
+    this.#notes = { ...this.#notes, mismatchedCalls: [...this.#notes.mismatchedCalls, siteOf(call)] };
   }
 
   /** The same handler, with ids that follow from the state. It adds the row as soon as the call takes effect. */

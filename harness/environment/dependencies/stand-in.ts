@@ -308,6 +308,7 @@ export class StandIn {
 
   #refuse(call: SeenCall, problem: OutboundResult & ("undeclared" | "mismatch" | "in-flight")): Reply {
     call.result = problem;
+    if (problem === "mismatch" && call.noun !== null) this.#executed?.noteMismatch(call);
     return this.#preset.errorReply(problem, call.noun);
   }
 

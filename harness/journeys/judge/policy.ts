@@ -275,9 +275,11 @@ function isRecord(comparison: Comparison): (difference: StateDifference) => bool
   };
 }
 
-/** A second row for one key is never excused. */
-function isOfKeyRecord({ role, difference: { side, change }, clean }: Case): boolean {
-  return role?.kind === "keys" && (side !== "extra" || clean.end.changes.every(({ place }) => place !== change.place));
+/** A second row for one key is never excused. A request beyond a limit has its own key, which may store its refusal. */
+function isOfKeyRecord({ role, difference: { side, change }, clean, trial }: Case): boolean {
+  const rowsIn = ({ end }: typeof trial): number => end.changes.filter(({ place }) => place === change.place).length;
+  const keys = trial.end.identity?.family === "limit" ? new Set(trial.sent).size : 1;
+  return role?.kind === "keys" && (side !== "extra" || rowsIn(clean) === 0 || rowsIn(trial) <= keys);
 }
 
 /** Without a success, the retries were the repeats. Earlier releases sent one only after a fault, and did not mark it. */

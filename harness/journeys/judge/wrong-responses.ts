@@ -1,31 +1,12 @@
 /** What the clients of a trial were told, where no clean sequence tells them that. */
 
-import type { Told, WEIGHTS } from "../../judge/ledger/harm.ts";
-import { keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
 import type { ReadResponse } from "../../model/run/route-facts.ts";
-import type { StateDifference } from "../../model/run/state-changes.ts";
-import { differencesBetween } from "../../model/run/state-changes.ts";
-import type { ViolationKind } from "../../model/run/violation-kind.ts";
-import { varyingIn } from "./differences.ts";
+import type { Finding } from "./finding.ts";
+import { mixedOperationsIn } from "./mixed-operations.ts";
 import { decided, type Weight } from "./policy.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
-import { cleanOf, countOf, hasSuccess, isOfEachTry, writesOfRequest } from "./right-ends.ts";
-import { moneyIn } from "./roles/calls.ts";
-import { likenessOf } from "./roles/likeness.ts";
-import { movesAmount } from "./roles/quantities.ts";
-import { roleOf } from "./roles/roles.ts";
+import { cleanOf, countOf, hasSuccess } from "./right-ends.ts";
 import type { Comparison } from "./violation.ts";
-
-interface Finding {
-  readonly kind: ViolationKind;
-  /** For the ledger: what the client believes, and how the work compares with one execution. */
-  readonly told: Told;
-  readonly work: keyof typeof WEIGHTS;
-  readonly found: string;
-  readonly expected: string;
-  /** The field of a replay that has another amount. */
-  readonly field?: string;
-}
 
 export interface WrongResponse extends Finding, Weight {}
 
@@ -42,13 +23,7 @@ export function wrongResponseIn(comparison: Comparison, isRight: boolean): Wrong
 
 function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const { trial, explainsResponses } = comparison;
-  if (trial.kind === "variation")
-    return (
-      replayOfOtherRequest(comparison) ??
-      sharedProviderKey(comparison) ??
-      bookedWithoutCall(comparison) ??
-      resultOfOtherUser(comparison)
-    );
+  if (trial.kind === "variation") return mixedOperationsIn(comparison);
   if (trial.fault && !hasSuccess(trial)) return lastingRefusal(comparison, isRight);
   const broken = isRight && trial.end.isStrict && brokenPromise(comparison);
   if (broken) return broken;
@@ -73,84 +48,6 @@ function brokenPromise({ trial: { end } }: Comparison): Finding | null {
   if (end.decline === undefined || end.responses[0]?.reading !== "refusal") return null;
   const found = "the client was told of the decline, and its retry was charged";
   return { ...facts, kind: "several-results", found, expected: "the same decline for each retry" };
-}
-
-function replayOfOtherRequest(comparison: Comparison): Finding | null {
-  const { group, trial } = comparison;
-  const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
-  if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
-  const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((due) =>
-    differencesBetween(trial.end.changes, due, varyingIn(group, trial)).every(
-      (one) => roleOf(group, one) ?? (isOfEachTry(group, one.change.place) && likenessOf(one, comparison)),
-    ),
-  );
-  if (!isUnchanged) return null;
-  return {
-    kind: "not-refused",
-    told: "success",
-    work: "lacking",
-    found: "a different request with a used key gets a success, and is not executed",
-    expected: "a refusal",
-  };
-}
-
-/** The third sequence of such a trial has the second user with a key of their own. */
-function sharedProviderKey({ group, trial }: Comparison): Finding | null {
-  const [, , withOwnKey] = trial.end.expects ?? [];
-  const due = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
-  const countIn = (changes: typeof due, site: string): number => changes.filter(({ place }) => place === site).length;
-  const lost = due.find(
-    ({ kind, place }) => kind === "call" && countIn(trial.end.changes, place) < countIn(due, place),
-  );
-  if (lost === undefined) return null;
-  return {
-    kind: "shared-provider-key",
-    told: trial.end.responses.at(-1)?.reading === "success" ? "success" : "refusal-after-failure",
-    work: "lacking",
-    found: `two users send the same key, and ${lost.place} takes effect only for the first`,
-    expected: "one effect at the provider for each user",
-  };
-}
-
-/** The trial is planned only if the provider has replayed the call of the second request. */
-function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
-  const once = cleanOf(group, [group.name], trial.story);
-  if (
-    once === undefined ||
-    trial.sent[1] !== `${group.name} ${NEW_KEY}` ||
-    !trial.end.responses.every(({ reading }) => reading === "success")
-  )
-    return null;
-  const added = differencesBetween(trial.end.changes, once.end.changes, varyingIn(group, trial));
-  const isLost = (one: StateDifference): boolean =>
-    one.change.kind === "call" &&
-    moneyIn(group, one) === "moved" &&
-    added.every(({ change }) => change.place !== one.change.place);
-  const lost = writesOfRequest(group).find(isLost);
-  if (lost === undefined || !added.some((one) => !roleOf(group, one) && movesAmount(group, one))) return null;
-  return {
-    kind: "shared-provider-key",
-    told: "success",
-    work: "lacking",
-    found: `two requests with different keys are both booked, and ${lost.change.place} takes effect only for the first`,
-    expected: "one effect at the provider for each booking",
-  };
-}
-
-/** Two users have each had a result for one key, and a retry of one gets an id from the result of the other. */
-function resultOfOtherUser({ group, trial }: Comparison): Finding | null {
-  const [first, second, retry] = trial.end.responses;
-  if (keyUseIn(group, trial)?.by !== "user" || !first?.ids || !second?.ids) return null;
-  const isSwapped = (again: ReadResponse | undefined, own: ReadResponse, other: ReadResponse): boolean =>
-    Object.entries(again?.ids ?? {}).some(([field, id]) => id === other.ids?.[field] && id !== own.ids?.[field]);
-  if (!isSwapped(retry, second, first) && !isSwapped(trial.end.repeat, first, second)) return null;
-  return {
-    kind: "several-results",
-    told: "success-and-refusal",
-    work: "equal",
-    found: "a retry gets the result of another user with the same key",
-    expected: "the user's own result",
-  };
 }
 
 function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Finding | null {

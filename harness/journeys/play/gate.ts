@@ -68,6 +68,8 @@ export class Gate implements Disposable {
   readonly #writes = new OpenWrites();
   /** The open transactions that have changed or locked something. */
   readonly #locking = new Set<HeldSession>();
+  /** The tables that the last poll of each process has changed when it found work. */
+  readonly #claims = new Map<Process, readonly string[]>();
   readonly #counts = new Map<string, number>();
   #trap: Trap | undefined;
   readonly #held = new Set<HeldSession | SeenCall>();
@@ -133,6 +135,7 @@ export class Gate implements Disposable {
 
   reset(): void {
     this.heard = [];
+    this.#claims.clear();
     this.outage = undefined;
     this.longestPauseMs = 0;
     this.job.worker = undefined;
@@ -309,7 +312,11 @@ export class Gate implements Disposable {
   }
 
   #hear({ statement, outline, process }: Flight, point: HeardPoint): void {
-    if (statement === undefined) return;
+    if (statement === undefined) {
+      if (point.commits) this.#claims.set(process, point.commits);
+      return;
+    }
+    const claimed = this.#claims.get(process);
     const isLate = this.#requests === 0 || this.job.worker !== undefined || this.#consumers.has(process);
     // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
     if (statement.name.endsWith(OF_QUEUE) && !this.heard.some(({ at }) => at.isLate)) return;
@@ -319,6 +326,7 @@ export class Gate implements Disposable {
     );
     this.heard.push({
       ...point,
+      ...(isLate && claimed && { claimed }),
       at: { ...point.at, statement, ...(outline && { outline }), nth: alike.length + 1, ...(isLate && { isLate }) },
     });
   }

@@ -1,5 +1,6 @@
 /** Takes the steps of a trial on a checkpoint. The gate places each hold and each fault. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "../../environment/deferred.ts";
 import { until } from "../../environment/until.ts";
 import type { FaultStep } from "../../model/run/fault.ts";
@@ -47,16 +48,18 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
 
 async function overtake(
   play: Play,
-  { members: [held = "", other], at, isAfter, pauseMs, untilPassed, thenFails }: StepOf<"overtake">,
+  { members: [held = "", other], at, isAfter, pauseMs, untilPassed, thenFails, otherWaitsAt }: StepOf<"overtake">,
 ): Promise<boolean> {
   const rival = new Rival(play, other);
+  const first = deferred();
   const spring: Trap["spring"] = async (process) => {
     if (pauseMs !== undefined) {
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
     }
     // Between a reply and the next statement only the memory of that process can change.
-    await rival.run(isAfter ? Number(process) || 0 : 1, untilPassed && at);
+    const replica = isAfter ? Number(process) || 0 : 1;
+    await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
     if (!thenFails || play.open.length > 0) return "go";
     play.end.hasLateFault = true;
     return "fail";
@@ -64,8 +67,9 @@ async function overtake(
   const trap = new SetTrap(play, { at, isAfter: isAfter ?? false, spring });
   try {
     await play.send([held], 0);
-    return await trap.untilSprung();
+    return (await trap.untilSprung()) && (otherWaitsAt === undefined || rival.hasWaited);
   } finally {
+    first.resolve();
     trap.disarm();
     await rival.ended;
   }
@@ -213,12 +217,24 @@ class SetTrap {
 /** What runs while a handler is held: another request, or else the next poll. */
 class Rival {
   ended: Promise<unknown> | undefined;
+  hasWaited = false;
   readonly #play: Play;
   readonly #member: string | undefined;
 
   constructor(play: Play, member: string | undefined) {
     this.#play = play;
     this.#member = member;
+  }
+
+  /** It then waits before the point for `resumes`, but not for long, because it may hold a lock that the other one needs. */
+  async runUpTo(at: HandlerPoint, resumes: Promise<void>): Promise<void> {
+    const spring = async (): Promise<"go"> => {
+      this.hasWaited = true;
+      await Promise.race([resumes, sleep(HOLD_MS.most, undefined, { ref: false })]);
+      return "go";
+    };
+    const { disarm } = new SetTrap(this.#play, { at, isAfter: false, spring });
+    await this.run(1).finally(disarm);
   }
 
   /** Resolves when its work has ended, waits for a lock, or has passed the `goal`. */
@@ -242,6 +258,7 @@ class Rival {
     const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
     const isAtGoal = ({ at }: HeardPoint): boolean => at.statement?.name === goal?.statement?.name;
     const isOver = async (): Promise<boolean> => {
+      if (this.hasWaited) return true;
       if (goal !== undefined && target.gate.heard.slice(length).some(isAtGoal)) return true;
       if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());

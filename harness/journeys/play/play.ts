@@ -29,6 +29,8 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly key: string | undefined;
   /** The fields of its response that each replay must repeat. */
   readonly amountFields?: readonly string[];
+  /** The fields of its response that name its new rows. */
+  readonly idFields?: readonly string[];
   /** Only for a check of the contract: what the history says about its attempts. */
   readonly attempt?: Partial<Attempt>;
 }
@@ -179,10 +181,10 @@ export class Play {
     const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
     this.isDoubtful = target.noise.doubts.note(this.base, now, main, members);
     this.guesses = target.noise.guesses.between(this.base, now);
-    const merged = now.states.flatMap(({ mergedCalls = [] }, at) =>
-      mergedCalls.slice(this.base.states[at]?.mergedCalls?.length),
-    );
-    if (merged.length > 0) this.end.mergedCalls = merged;
+    for (const kind of ["mergedCalls", "mismatchedCalls"] as const) {
+      const calls = now.states.flatMap((state, at) => state[kind]?.slice(this.base.states[at]?.[kind]?.length) ?? []);
+      if (calls.length > 0) this.end[kind] = calls;
+    }
     this.end.changes = target.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
     return this.end.changes;
   }

@@ -25,6 +25,7 @@ interface Recorded {
   readonly onceBy?: OnceBy | undefined;
   readonly key?: string | undefined;
   readonly amountFields?: readonly string[];
+  readonly idFields?: readonly string[];
   /** The fields that differ between two successes, such as a time. */
   readonly varyingFields?: ReadonlySet<string>;
 }
@@ -39,7 +40,7 @@ export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: bo
     member,
     reading,
     status: statusOf(outcome, recorded.response),
-    ...(hasResult && { ids: idsIn(outcome), ...amountsIn(outcome, recorded) }),
+    ...(hasResult && { ids: idsIn(outcome, recorded), ...amountsIn(outcome, recorded) }),
   };
 }
 
@@ -105,9 +106,9 @@ function mayHideError({ status, headers, body }: Responded, recorded: Responded)
   return /html/.test(headers["content-type"] ?? "") && withoutIds(body.text) !== withoutIds(recorded.body.text);
 }
 
-function idsIn({ body }: Responded): Readonly<Record<string, string>> {
+function idsIn({ body }: Responded, { idFields = [] }: Recorded): Readonly<Record<string, string>> {
   const fields = [...bodyFields(body.text, "")].filter(
-    ([name, value]) => ID_FIELD.test(name) && !ID_OF_A_TRY.test(name) && value !== "null",
+    ([name, value]) => (ID_FIELD.test(name) || idFields.includes(name)) && !ID_OF_A_TRY.test(name) && value !== "null",
   );
   return Object.fromEntries(fields.slice(0, IDS_MAX).map(([name, value]) => [name, hashed(value.replaceAll('"', ""))]));
 }

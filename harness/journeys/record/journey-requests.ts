@@ -9,6 +9,7 @@ import type { Checkpoint } from "../play/checkpoint.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RestorableTarget } from "../play/restorable-target.ts";
 import { amountFieldsOf } from "./amount-fields.ts";
+import { idFieldsOf } from "./id-fields.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
 import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
@@ -51,7 +52,8 @@ export function requestsOf(
     const changes = all.filter((change) => !target.isEqual([change], []));
     const writes = changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`);
     const response = one.outcome?.kind === "responded" ? one.outcome : NO_RESPONSE;
-    const amounts = onceBy === "header" || onceBy === "field" ? amountFieldsOf(one.request, response, changes) : [];
+    const hasKey = onceBy === "header" || onceBy === "field";
+    const isSteady = (field: string): boolean => !journey.volatile?.includes(field);
     return {
       ...one,
       ...evidence,
@@ -62,7 +64,8 @@ export function requestsOf(
       answer,
       onceBy,
       response,
-      amountFields: amounts.filter((field) => !journey.volatile?.includes(field)),
+      amountFields: hasKey ? amountFieldsOf(one.request, response, changes).filter(isSteady) : [],
+      idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
       after: one.routeInSuite ? one.settled : (exchanges[index + 1]?.before ?? end),
       changes,
       shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),

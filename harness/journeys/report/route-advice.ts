@@ -28,6 +28,7 @@ import {
   keyBeforeWork,
   keyInRedis,
   keyOfCredential,
+  partialKey,
   usedKey,
 } from "./repairs/keys.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
@@ -68,7 +69,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     severalTransactions,
     secondDatabase,
   ],
-  "other-request": [unscopedProviderKey, usedKey, deletedKey],
+  "other-request": [unscopedProviderKey, partialKey, usedKey, deletedKey],
 };
 
 /** After such a trial, one more repeat has done the harm. So the record of the key is at fault. */

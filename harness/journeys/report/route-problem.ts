@@ -2,7 +2,7 @@
 
 import { spanText } from "../../core/span-text.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
-import { hasSecondCredential } from "../../model/run/key-use.ts";
+import { hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -40,11 +40,14 @@ const OF_SECOND_CALLS = [
 
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
+  if (kind === "not-refused" && hasNewKey(trial))
+    return "a request with a new key got the response of an earlier one, and nothing was done";
+  if (kind === "several-results" && hasNewKey(trial)) return "a retry got the result of a request with another key";
   if (kind === "not-refused") return ofUsedKey(outcome);
   if (hasSecondCredential(trial) && worst)
     return "the request ran again when its user retried with a second credential";
   if (kind === "shared-provider-key")
-    return `the provider acted only for the first of two ${outcome.keyUse ? "users who sent the same key" : "requests with different keys"}`;
+    return `the provider acted only for the first of two ${outcome.keyUse ? "users who sent the same key" : hasNewKey(trial) ? "requests with different keys" : "different calls with one key"}`;
   if (kind === "several-results" && outcome.keyUse?.by === "user")
     return "a retry got the result of another user with the same key";
   const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";

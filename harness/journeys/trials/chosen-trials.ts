@@ -14,6 +14,7 @@ import { siblingsOf } from "./requests/siblings.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 import type { JourneyRun } from "./schedule/journey-run.ts";
 import { cureByRestarts } from "./schedule/restart-cure.ts";
+import { secondOperationPlans } from "./second-operation.ts";
 import { prepareSeries } from "./series.ts";
 
 /** For `again --keep`. */
@@ -60,6 +61,8 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
     const { start, story, steps, expects = [] } = plan;
     if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
       await prepareKeyTrials(route, steps.flatMap(membersIn));
+    if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !run.plays.requests.has(one)))
+      await secondOperationPlans(route);
     if (start && "hasCrashed" in start) run.plays.checkpoints.set(story, await afterCrash(route));
     else if (start && "agedMs" in start) run.plays.checkpoints.set(story, await agedAnew(route, start.agedMs));
     else if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);

@@ -1,14 +1,11 @@
 /** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
 
-import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import type { CleanPlay } from "../play/clean-plays.ts";
-import { isShared, type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
+import { isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
 import { sharesRow } from "./pair-trials.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
-import { withNewKey } from "./requests/variants.ts";
 
 /** A long suite has hundreds of later requests. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
@@ -47,7 +44,7 @@ export const tryOtherPayloads: Phase = async (route) => {
 export const tryUsedKeys: Phase = async (route) => {
   const { run } = route;
   if (!hasOwnKey(route) || isShared(route, "endpoint")) return;
-  await tryAll(run, [...usedKeyPlans(route), ...(await newKeyPlans(route))]);
+  await tryAll(run, usedKeyPlans(route));
   if (!namesObject(route)) return;
   const plans = await objectPlans(route);
   await tryAll(run, plans);
@@ -77,22 +74,8 @@ export async function prepareKeyTrials(route: JourneyRoute, members: readonly st
     if (!members.every((member) => route.run.plays.requests.has(member))) await plan(route);
 }
 
-/** A provider key that is made from the payload or the object merges two operations, such as two equal refunds. */
-async function newKeyPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { plays, name, judge } = route.run;
-  const callsIn = ({ points }: CleanPlay): number => points.filter(({ at }) => at.kind === "call").length;
-  const mergedIn = (one: CleanPlay): number =>
-    callsIn(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
-  const once = await plays.of([name]);
-  if (callsIn(once) === 0) return [];
-  const sent = [name, join(route, withNewKey(route.request, 1))];
-  const both = await plays.of(sent);
-  const isMerged = mergedIn(both) > 2 * mergedIn(once) && judge.runsAgain(route.run.record(), both.trial);
-  return isMerged ? [sequenceTrial("variation", sent, { expects: [[name], sent] })] : [];
-}
-
 /** Its client chooses the key, and may change the request. */
-function hasOwnKey({ request }: JourneyRoute): boolean {
+export function hasOwnKey({ request }: JourneyRoute): boolean {
   return request.key !== undefined && !request.isSigned && (request.onceBy === "header" || request.onceBy === "field");
 }
 

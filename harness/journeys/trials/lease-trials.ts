@@ -1,11 +1,13 @@
 /** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
 
 import { AGES_MS } from "../play/ending/ending.ts";
+import { takeSteps } from "../play/play-steps.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isHeard, LEFT_BY_QUICK, UNHEARD } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
-import { lateFailureTrial, leasePoints, leaseTrial } from "./plans/lease-plans.ts";
+import { lateFailureTrial, lateTakeoverTrial, leasePoints, leaseTrial } from "./plans/lease-plans.ts";
+import type { HeardPoint } from "./plans/route-plans.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
 
 /** Stored times age in whole seconds. */
@@ -42,7 +44,19 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
     ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),
   ];
   await tryAll(run, plans);
+  if (safeMs !== undefined && failing[0] && !run.hasFailed("lease")) await tryLateTakeover(run, failing[0], safeMs);
 };
+
+/** A takeover is the first write of a duplicate that no clean play has. It must check again that the work is not done. */
+async function tryLateTakeover(run: RouteRun, point: HeardPoint, pauseMs: number): Promise<void> {
+  const { name, plays } = run;
+  const usual = (await handlerOf(run, name)).points.map(({ at }) => at.statement?.name);
+  await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
+  const writes = plays.target.gate.heard.filter(({ at }) => at.kind === "write" && !at.isLate);
+  const takeover = writes.find(({ at }) => !usual.includes(at.statement?.name));
+  // That write may be one of the former owner, or of a sweep.
+  if (takeover) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
+}
 
 /** A service may keep its keys only for minutes. A repeat after that is a new request, and no duplicate. */
 async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promise<number | undefined> {

@@ -78,7 +78,10 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   await tryUnheardWrites(run, handler, extent);
   await noteUntriedWrites(run, handler);
-  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
+  await tryAll(
+    run,
+    withoutTriedJobs(errorTrials(handler, extent.isQuick, run.plays.main.onceBy !== undefined), extent),
+  );
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
 }

@@ -28,6 +28,7 @@ import { tryLookups } from "./lookup-trials.ts";
 import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
 import { tryRetryRaces } from "./retry-races.ts";
+import { trySecondOperation } from "./second-operation.ts";
 
 export interface ListedPhase {
   readonly title: string;
@@ -102,6 +103,13 @@ const DUPLICATES: readonly ListedPhase[] = [
     title: "keys of other requests",
     situation: "payload",
     play: tryUsedKeys,
+    scenarios: ["same-key-other-route", "same-key-other-resource"],
+    isBasic: true,
+  },
+  {
+    title: "a second operation",
+    situation: "retry",
+    play: trySecondOperation,
     scenarios: ["same-key-other-route", "same-key-other-resource"],
     isBasic: true,
   },

@@ -19,7 +19,7 @@ export function keyUseIn(
   { kind, sent }: Pick<RelatedTrial, "kind" | "sent">,
 ): KeyUse | undefined {
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
-  if (kind !== "variation" || member === undefined) return undefined;
+  if (kind !== "variation" || member === undefined || member.endsWith(NEW_KEY)) return undefined;
   const { otherField: field } = restored.requests?.[member] ?? olderMemberFacts(member);
   if (field !== undefined) return { by: "payload", field };
   const [, owner] = member.split(" with the key of ");
@@ -39,4 +39,8 @@ export const SECOND_CREDENTIAL = "with a second credential";
 
 export function hasSecondCredential({ sent }: Pick<RelatedTrial, "sent">): boolean {
   return sent.some((member) => member.endsWith(SECOND_CREDENTIAL));
+}
+
+export function hasNewKey({ kind, sent }: Pick<RelatedTrial, "kind" | "sent">): boolean {
+  return kind === "variation" && sent.some((member) => member.endsWith(NEW_KEY));
 }

@@ -137,6 +137,8 @@ export interface TrialEnd {
   readonly callsAfterPause?: readonly string[];
   /** The site of each call that came again with a key which the target file does not declare. It counts as no effect. */
   readonly mergedCalls?: readonly string[];
+  /** The site of each call that a provider refused because another payload had used its key. */
+  readonly mismatchedCalls?: readonly string[];
   /** A mock could only guess the response to this call, so the trial proves nothing. `line` describes it in the target file. */
   readonly unknownCall?: { readonly site: string; readonly line: string };
   /** Its call was declined. `changes` were there before any retry. `isTold`: a response with the status of a success admits the failure. */

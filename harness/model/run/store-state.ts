@@ -55,6 +55,8 @@ export interface StoreState {
   readonly guesses?: readonly (GuessedReply & { readonly dependency: string })[];
   /** The site of each call that took no effect only because of a key which the target file does not declare. */
   readonly mergedCalls?: readonly string[];
+  /** The site of each call that was refused because another payload had used its key. */
+  readonly mismatchedCalls?: readonly string[];
   /** What else the store needs to come back to this state. It is not compared. */
   readonly hidden?: unknown;
 }

@@ -54,6 +54,8 @@ export type ObjectStep =
       readonly untilPassed?: true;
       /** If the second one has succeeded meanwhile, the statement or call of the first one fails. */
       readonly thenFails?: true;
+      /** The second one waits before this point until the first one has its response. */
+      readonly otherWaitsAt?: HandlerPoint;
       /** So much time passes before the first member is sent. */
       readonly agedMs?: number;
     }

@@ -75,6 +75,8 @@ function wordsOf(step: ObjectStep): string {
   const names = [...new Set(membersIn(step))];
   if (step.do === "overtake") {
     const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
+    if (step.otherWaitsAt)
+      return `${names[0]} ending after its lease, just before ${other} takes over with the ${pointInWords(step.otherWaitsAt)}`;
     if (step.pauseMs !== undefined)
       return `${names[0]} paused for ${Math.round(step.pauseMs / 1000)} s before the ${pointInWords(step.at)}, with ${other} meanwhile${step.thenFails ? ", and then an error there" : ""}`;
     if (step.untilPassed) return `${names[0]} and ${other} together at the ${pointInWords(step.at)}`;

@@ -125,10 +125,10 @@ function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clea
   const isOfEachRun = isScheduled && isOfEachTry(group, change.place);
   if (side !== "extra") return isOfEachRun ? "each run writes it" : undefined;
   const hasAmount = namedAmountsIn(change, varying).some((one) => !one.includes("/"));
-  if (change.kind !== "insert" || (hasAmount && !isOfEachRun)) return undefined;
+  if (change.kind !== "insert") return undefined;
   const isUsual = [...clean.end.changes, ...writesOnce(group)].some(({ place }) => place === change.place);
   if (trial.fault && !isUsual) return "only a fault writes it";
-  if (!isOfEachTry(group, change.place)) return undefined;
+  if (!isOfEachTry(group, change.place) || (hasAmount && !isOfEachRun)) return undefined;
   if (repeat?.effect === "refused") return "a refused request writes it too";
   return mayBeLog(change.place) ? "each try writes it" : undefined;
 }

@@ -34,13 +34,14 @@ export function racingProviderKeys(seen: Seen): Repair | undefined {
   return advice?.about?.type === "call" && advice.about.key ? advice : undefined;
 }
 
-export function unscopedProviderKey({ violation, deeds }: Seen): Repair | undefined {
+export function unscopedProviderKey({ violation, deeds, group }: Seen): Repair | undefined {
   if (violation.kind !== "shared-provider-key") return undefined;
+  const parts = group.name in group.restored.onceBy ? "the user and the key" : "the id of the object and the action";
   return {
     id: "provider-key-per-operation",
     about: deeds.findLast(isCall)?.step,
-    title: "make the provider key from the user and the key",
-    text: "Each operation needs its own key and reference at the provider, where all of your users share one account. Make them from the user's id and key, and never from the payload.",
+    title: `make the provider key from ${parts}`,
+    text: `Each operation needs its own key and reference at the provider, where all of your users share one account. Make them from ${parts}, and never from the payload.`,
     facts: ["The second request is another operation, and it causes no effect at the provider."],
   };
 }

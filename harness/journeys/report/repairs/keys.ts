@@ -1,5 +1,5 @@
 /** Repairs for how a service stores and finds its keys. */
-import { hasSecondCredential } from "../../../model/run/key-use.ts";
+import { hasNewKey, hasSecondCredential } from "../../../model/run/key-use.ts";
 import {
   isChange,
   isLasting,
@@ -17,6 +17,17 @@ const SCOPES = {
   object: ["scope-by-resource", "make the user and the object part of the key", "the user and the whole path"],
   route: ["scope-by-endpoint", "keep the keys of each route apart", "the user, the method, and the path"],
 } as const;
+
+export function partialKey({ violation: { kind }, trial, last }: Seen): Repair | undefined {
+  if (kind !== "several-results" && !(kind === "not-refused" && hasNewKey(trial))) return undefined;
+  return {
+    id: "match-the-whole-key",
+    about: last.findLast((one) => tablesOf(one).length > 0 && !isChange(one))?.step,
+    title: "match both the user and the key in each statement",
+    text: "The unique index, the lookup, and the update that stores the response must each name the user and the key. One of them matches the row of another request.",
+    facts: ["A request gets the response that belongs to another user or another key."],
+  };
+}
 
 export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
   if (keyUse === undefined || violation.kind !== "not-refused") return undefined;

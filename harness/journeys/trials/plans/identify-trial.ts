@@ -1,7 +1,7 @@
 /** The name by which known failures tell a trial from the others. Unlike the words of a plan, these names never change. */
 
 import { FAULT_FORMS } from "../../../model/run/fault-form.ts";
-import { hasSecondCredential, type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
+import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
 import type { RouteFacts } from "../../../model/run/route-facts.ts";
 import { raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
@@ -23,6 +23,8 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
   const sent = steps.flatMap(membersIn);
   const routeOf = (member: string): string => (restored.requests?.[member] ?? olderMemberFacts(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== restored.route);
+  if (hasNewKey({ kind, sent }) && new Set(sent).size < sent.length)
+    return { family: "late-repeat", name: "a repeat after a request with another key" };
   if (kind === "variation") return ofKeyUse(keyUseIn({ restored }, { kind, sent }), sent.at(-1) ?? "", restored.route);
   if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
@@ -36,6 +38,8 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
     const name = faultName(step.fault) + beside;
     return { family: "fault", name, ...nthOf(step.fault.at), ...(step.hasDuplicate && { hasDuplicate: true }) };
   }
+  if (step?.do === "overtake" && step.otherWaitsAt)
+    return { family: "lease", name: "a takeover after its owner has finished" };
   if (step?.do === "overtake" && step.pauseMs !== undefined)
     return {
       family: "lease",

@@ -8,7 +8,9 @@ const POINTS_MAX = { quick: 3, whole: 12 };
 /** `isLate`: the lease is that of its job, and not that of the request. */
 export function leasePoints({ points: all }: Handler, isLate: boolean, isQuick: boolean): readonly HeardPoint[] {
   const points = all.filter(({ at }) => Boolean(at.isLate) === isLate);
-  const held = points.filter(({ at }, index) => at.statement && !at.isImplicit && canExpire(points.slice(0, index)));
+  const held = points.filter(
+    ({ at }, index) => at.statement && !at.isImplicit && canExpire(points.slice(0, index), points[0]?.claimed),
+  );
   // Before its first step, the owner has read nothing. Before an effect, it has passed all of its checks.
   const due = held.filter(({ at }, index) => index === 0 || at.kind === "write" || at.kind === "call");
   return due.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]);
@@ -23,9 +25,21 @@ export function lateFailureTrial(member: string, { at }: HeardPoint, pauseMs: nu
   return trialOf("interleaving", [{ do: "overtake", members: [member, member], at, pauseMs, thenFails: true }]);
 }
 
+/** The duplicate has seen an expired lease, and waits before its takeover. The former owner finishes meanwhile. */
+export function lateTakeoverTrial(
+  member: string,
+  { at }: HeardPoint,
+  pauseMs: number,
+  takeover: HeardPoint,
+): TrialPlan {
+  return trialOf("interleaving", [
+    { do: "overtake", members: [member, member], at, pauseMs, otherWaitsAt: takeover.at },
+  ]);
+}
+
 /** These steps have committed what may be a claim. It cannot be made older while their transaction locks its table. */
-function canExpire(before: readonly HeardPoint[]): boolean {
-  const committed = before.flatMap(({ commits = [] }) => commits);
+function canExpire(before: readonly HeardPoint[], claimed: readonly string[] = []): boolean {
+  const committed = [...claimed, ...before.flatMap(({ commits = [] }) => commits)];
   const open = before.slice(before.findLastIndex(({ at }) => at.kind === "commit") + 1);
   const locked = open.flatMap(({ isLocking, tables }) => (isLocking ? tables : []));
   return committed.length > 0 && !locked.some((table) => committed.includes(table));

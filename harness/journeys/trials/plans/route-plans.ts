@@ -17,6 +17,8 @@ export interface HeardPoint {
   readonly commits?: readonly string[] | undefined;
   /** Its transaction is still open, and now holds a lock on these tables. */
   readonly isLocking?: boolean;
+  /** Only for a step of a job: the tables in which its poll has committed a claim. */
+  readonly claimed?: readonly string[];
   /** It can wait for a lock, so a real server can end it with a deadlock. */
   readonly mayDeadlock?: boolean;
 }
@@ -81,8 +83,9 @@ export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): r
   );
 }
 
-export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
-  const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || !isQuick;
+/** `isOnce`: the request promises to count once. */
+export function errorTrials({ member, points }: Handler, isQuick: boolean, isOnce = false): readonly TrialPlan[] {
+  const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || isOnce || !isQuick;
   const sample = sampled(points, isQuick);
   // However long the request is, each table that it writes and each route that it calls gets an error.
   const due = points.filter((one) => sample.includes(one) || (one.at.kind !== "read" && (one.at.nth ?? 1) === 1));

@@ -89,18 +89,18 @@ function namedRows({ request, before, settled }: JourneyRequest): readonly { pla
   );
 }
 
-function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
+export function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
   return { ...copyOf(one, words, withReplaced(one.request, one.key ?? "", key)), key };
 }
 
 export function copyOf(
-  { name, route, response, tookMs, dependencies, onceBy, key }: JourneyRequest,
+  { name, route, response, tookMs, dependencies, onceBy, key, idFields = [] }: JourneyRequest,
   words: string,
   request: HttpRequest,
 ): FixedRequest {
   // A changed secret differs from the recorded one only in its last character.
   keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
-  return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key };
+  return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key, idFields };
 }
 
 export function credentialsOf({ request }: JourneyRequest) {

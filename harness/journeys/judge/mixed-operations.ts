@@ -1,0 +1,126 @@
+/** Two different operations that the service or its provider takes for one. */
+import { hasNewKey, keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
+import type { ReadResponse } from "../../model/run/route-facts.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { differencesBetween } from "../../model/run/state-changes.ts";
+import { varyingIn } from "./differences.ts";
+import type { Finding } from "./finding.ts";
+import { cleanOf, isOfEachTry, playsFor, writesOfRequest } from "./right-ends.ts";
+import { moneyIn } from "./roles/calls.ts";
+import { likenessOf } from "./roles/likeness.ts";
+import { movesAmount } from "./roles/quantities.ts";
+import { roleOf } from "./roles/roles.ts";
+import type { Comparison } from "./violation.ts";
+
+export function mixedOperationsIn(comparison: Comparison): Finding | null {
+  return (
+    mismatchedCall(comparison) ??
+    replayOfOtherRequest(comparison) ??
+    sharedProviderKey(comparison) ??
+    bookedWithoutCall(comparison) ??
+    resultOfOtherOperation(comparison)
+  );
+}
+
+/** The clean play counts, because a trial ends as soon as its state is right, which may be before its job calls. */
+function mismatchedCall({ group, trial }: Comparison): Finding | null {
+  const site = playsFor(group, trial)
+    .flatMap(({ end }) => end.mismatchedCalls ?? [])
+    .at(0);
+  if (site === undefined || keyUseIn(group, trial) || trial.end.responses.at(-1)?.reading !== "success") return null;
+  return {
+    kind: "shared-provider-key",
+    told: "success",
+    work: "lacking",
+    found: `two different calls to ${site} have one key, so the provider refuses the second`,
+    expected: "a key of its own for each call",
+  };
+}
+
+function replayOfOtherRequest(comparison: Comparison): Finding | null {
+  const { group, trial } = comparison;
+  const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
+  if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
+  const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((due) =>
+    differencesBetween(trial.end.changes, due, varyingIn(group, trial)).every(
+      (one) => roleOf(group, one) ?? (isOfEachTry(group, one.change.place) && likenessOf(one, comparison)),
+    ),
+  );
+  if (!isUnchanged) return null;
+  return {
+    kind: "not-refused",
+    told: "success",
+    work: "lacking",
+    found: `a different request with a ${hasNewKey(trial) ? "new" : "used"} key gets a success, and is not executed`,
+    expected: hasNewKey(trial) ? "a second execution" : "a refusal",
+  };
+}
+
+/** The third sequence of such a trial has the second user with a key of their own. */
+function sharedProviderKey({ group, trial }: Comparison): Finding | null {
+  const [, , withOwnKey] = trial.end.expects ?? [];
+  const due = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
+  const countIn = (changes: typeof due, site: string): number => changes.filter(({ place }) => place === site).length;
+  const lost = due.find(
+    ({ kind, place }) => kind === "call" && countIn(trial.end.changes, place) < countIn(due, place),
+  );
+  if (lost === undefined) return null;
+  return {
+    kind: "shared-provider-key",
+    told: trial.end.responses.at(-1)?.reading === "success" ? "success" : "refusal-after-failure",
+    work: "lacking",
+    found: `two users send the same key, and ${lost.place} takes effect only for the first`,
+    expected: "one effect at the provider for each user",
+  };
+}
+
+/** The trial is planned only if the provider has replayed the call of the second request. */
+function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
+  const once = cleanOf(group, [group.name], trial.story);
+  if (
+    once === undefined ||
+    trial.sent.length !== 2 ||
+    trial.sent[1] !== `${group.name} ${NEW_KEY}` ||
+    !trial.end.responses.every(({ reading }) => reading === "success")
+  )
+    return null;
+  const added = differencesBetween(trial.end.changes, once.end.changes, varyingIn(group, trial));
+  const isLost = (one: StateDifference): boolean =>
+    one.change.kind === "call" &&
+    moneyIn(group, one) === "moved" &&
+    added.every(({ change }) => change.place !== one.change.place);
+  const lost = writesOfRequest(group).find(isLost);
+  if (lost === undefined || !added.some((one) => !roleOf(group, one) && movesAmount(group, one))) return null;
+  return {
+    kind: "shared-provider-key",
+    told: "success",
+    work: "lacking",
+    found: `two requests with different keys are both booked, and ${lost.change.place} takes effect only for the first`,
+    expected: "one effect at the provider for each booking",
+  };
+}
+
+/** Two users or two keys have each had a result, and a retry of one gets an id from the result of the other. */
+function resultOfOtherOperation({ group, trial }: Comparison): Finding | null {
+  const [first, second, retry] = trial.end.responses;
+  const isOfUsers = keyUseIn(group, trial)?.by === "user";
+  if (!(isOfUsers || hasNewKey(trial)) || !first?.ids || !second?.ids) return null;
+  const isSwapped = (again: ReadResponse | undefined, own: ReadResponse, other: ReadResponse): boolean => {
+    const ids = Object.entries(again?.ids ?? {});
+    const hasOtherId = ids.some(([field, id]) => id === other.ids?.[field] && id !== own.ids?.[field]);
+    // A replay may show the present state of its user, and then has its own id beside that of the other operation.
+    const ownIds = Object.entries(own.ids ?? {}).flatMap(([field, id]) => (id === other.ids?.[field] ? [] : id));
+    const hasOwnId = ids.some(
+      ([field, id]) => ownIds.includes(id) && (id !== own.ids?.[field] || id !== other.ids?.[field]),
+    );
+    return hasOtherId && (isOfUsers || !hasOwnId);
+  };
+  if (!isSwapped(retry, second, first) && !isSwapped(trial.end.repeat, first, second)) return null;
+  return {
+    kind: "several-results",
+    told: "success-and-refusal",
+    work: "equal",
+    found: `a retry gets the result of ${isOfUsers ? "another user with the same key" : "a request with another key"}`,
+    expected: isOfUsers ? "the user's own result" : "its own result",
+  };
+}

@@ -1,0 +1,15 @@
+/** The fields of a recorded response that name a row which its request has made, whatever they are called. */
+import { bodyFields } from "../../model/client/request-fields.ts";
+import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
+
+/** A shorter value also equals the key of a row by chance. */
+const ID_CHARACTERS_MIN = 12;
+
+export function idFieldsOf(body: string, before: Checkpoint, after: Checkpoint): readonly string[] {
+  const made = changedRows(before, after).filter((row) => row.before === undefined && row.table.key.length === 1);
+  const ids = new Set(made.map((row) => row.after?.[row.table.key.join()]));
+  return [...bodyFields(body, "")].flatMap(([field, text]) => {
+    const value = text.replaceAll('"', "");
+    return value.length >= ID_CHARACTERS_MIN && ids.has(value) ? field : [];
+  });
+}

@@ -1,0 +1,100 @@
+/**
+ * A second operation of the same user must not be taken for the first one, by the service or by its provider. A smoke test
+ * seldom has two, so these trials make one from the recorded request.
+ */
+
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { withoutIds } from "../../model/target/operation.ts";
+import type { CleanPlay } from "../play/clean-plays.ts";
+import type { FixedRequest } from "../play/play.ts";
+import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
+import { hasOwnKey } from "./key-trials.ts";
+import { tryAll } from "./own-trials.ts";
+import { sequenceTrial } from "./plans/route-plans.ts";
+import { effectAlone } from "./requests/lone-effect.ts";
+import { otherFieldsOf } from "./requests/other-fields.ts";
+import { withNewValues } from "./requests/siblings.ts";
+import { withKey, withNewKey } from "./requests/variants.ts";
+
+export const trySecondOperation: Phase = async (route) => tryAll(route.run, await secondOperationPlans(route));
+
+export async function secondOperationPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const { name, plays } = run;
+  const once = await plays.of([name]);
+  // An earlier request of the journey may have used its provider key. The first play does not wait for a call without effect.
+  const isSuspect = plays.trials.some(({ end }) => end.mismatchedCalls);
+  if (isSuspect && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls) return [planOf([name])];
+  if (hasOwnKey(route)) return newKeyPlans(route, once);
+  const second = callsIn(once) > 0 && !request.isSigned ? withNewValues(request)[0]?.(1) : undefined;
+  return second ? mismatchPlans(route, second) : [];
+}
+
+async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const { name, plays, judge } = run;
+  const second = join(route, withNewKey(request, 1));
+  const both = await plays.of([name, second]);
+  if (!judge.runsAgain(run.record(), both.trial)) return ignoredKeyPlans(route, both);
+  // The final repeat is the retry of the first operation.
+  const retries = sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] });
+  // A provider key that is made from the payload or the object merges two operations, such as two equal refunds.
+  const isMerged = mergedIn(both) > 2 * mergedIn(once);
+  const [other] = isMerged ? (await otherFieldsOf(route)).requests : [];
+  return [
+    ...(isMerged ? [planOf([name, second])] : []),
+    ...(other ? await mismatchPlans(route, withNewKey({ ...request, ...other }, 1)) : []),
+    ...(run.hasFailed("repeat") || both.play.open.length > 0 ? [] : [retries]),
+  ];
+}
+
+/**
+ * The new key has made no second operation. That is right if a field or an object allows only one. It is wrong if the service
+ * requires or stores keys, and still treats a new one exactly as the used one, whichever field changes.
+ */
+async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const { name, plays } = run;
+  const { requests, untried } = await otherFieldsOf(route);
+  if (requests.length === 0 || untried.length > 0 || !endAlike(route, both, await plays.of([name, name]))) return [];
+  for (const other of requests) {
+    const withUsed = await plays.of([name, join(route, other)]);
+    const withNew = await plays.of([name, join(route, withNewKey({ ...request, ...other }, 1))]);
+    if (withUsed.play.open.length === 0 || !endAlike(route, withNew, withUsed)) return [];
+  }
+  return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];
+}
+
+async function usesKeys(route: JourneyRoute): Promise<boolean> {
+  const { request, run } = route;
+  if (run.record().restored.evidence?.holdsKey.length) return true;
+  return (await effectAlone(route, withKey(request, "with an empty key", ""))) === "refused";
+}
+
+/** A refusal must have the same text, because one status may stand for "used key" and for "already paid". */
+function endAlike({ run }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
+  const responseOf = ({ play }: CleanPlay): string => {
+    const last = play.outcomes.at(-1);
+    return last?.kind === "responded" ? `${last.status} ${play.open.length > 0 ? withoutIds(last.body.text) : ""}` : "";
+  };
+  return responseOf(one) === responseOf(other) && run.plays.isEqual(one.trial.end.changes, other.trial.end.changes);
+}
+
+async function mismatchPlans(route: JourneyRoute, second: FixedRequest): Promise<readonly TrialPlan[]> {
+  const { run } = route;
+  const { trial } = await run.plays.of([run.name, join(route, second)], {}, { isPatient: true });
+  return trial.end.mismatchedCalls && run.judge.runsAgain(run.record(), trial) ? [planOf(trial.sent)] : [];
+}
+
+function planOf(sent: readonly string[]): TrialPlan {
+  return sequenceTrial("variation", sent, { expects: [sent.slice(0, -1), sent] });
+}
+
+function callsIn({ points }: CleanPlay): number {
+  return points.filter(({ at }) => at.kind === "call").length;
+}
+
+/** The calls that had no effect at their provider. */
+function mergedIn(one: CleanPlay): number {
+  return callsIn(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
+}
