@@ -9,6 +9,15 @@ export function parseJson(text: string): unknown {
   }
 }
 
+/** The same, with text for each whole number that would lose digits, such as an id of 64 bits. */
+export function parseJsonWithIds(text: string): unknown {
+  const isLong = (token: string): boolean => /^\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
+  if (!/[:,[]\s*\d{16}/.test(text)) return parseJson(text);
+  return parseJson(
+    text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[\d.eE+-]+/g, (token) => (isLong(token) ? `"${token}"` : token)),
+  );
+}
+
 /** The names on the way that a pointer describes: `/a~1b/0` gives `a/b` and `0`. */
 export function stepsOf(pointer: string): readonly string[] {
   return pointer

@@ -3,7 +3,7 @@ import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts
 import { historyOf } from "../history/history-builder.ts";
 import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
-import { withRateLimit } from "./rate-limit.ts";
+import { throttledOperations, withRateLimit } from "./rate-limit.ts";
 
 const limited = () => new HistorySketch().attempt({}, 0, 20, answer(429));
 const verdictOf = (sketch: HistorySketch) => judge(historyOf(sketch.events()), invariants).scenarios[0];
@@ -23,4 +23,10 @@ test("a 429 beside a success decides nothing, but it explains a scenario that is
   expect(verdictOf(served())?.result).toBe("pass");
   const missed = { text: "1 fault never fired" };
   expect(withRateLimit(served().build(), [missed])).toMatchObject([{ text: expect.stringContaining("429") }, missed]);
+});
+
+test("a throttled retry earns its operation no cell, and a 429 for a duplicate in flight does", () => {
+  const withRefusalAt = (from: number) =>
+    new HistorySketch().attempt({}, 0, 20).attempt({}, from, from + 5, answer(429));
+  expect([30, 10].map((from) => throttledOperations(withRefusalAt(from).build()).size)).toEqual([1, 0]);
 });

@@ -28,6 +28,10 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;
   if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
   reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history), ...workReasons(history, scenarios));
+  if (history.spending?.stores429 && scenarios.every(({ result }) => result !== "fail"))
+    reasons.push(
+      "a throttled key got 429 again and again while new keys were served, so the service seems to store a 429 as its response: to test the rest, stay below its limit with --rate-limit",
+    );
   const flag = history.run?.recipe?.source.kind === "direct" ? "add --effects 'GET <the list of the objects>'" : null;
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
   // The answer to a question about a table may show the executions.

@@ -155,13 +155,13 @@ export class GroundTruthProbe {
       if (performance.now() > limit) return { ...last, quiet: false };
       end = performance.now() + waitMs;
     }
+    const isList = file.effects !== undefined && "http" in file.effects;
     const isMissing = this.#lacks(last, this.#acknowledged) || this.#lacks(last, this.#seen);
-    if (isMissing && last.quiet && file.effects && "http" in file.effects)
-      last = { ...(await read("whole")), quiet: true };
+    if (isMissing && last.quiet && isList) last = { ...(await read("whole")), quiet: true };
     if (!this.#lacks(last, this.#seen)) return last;
-    const partial =
+    const failure =
       "`effects` no longer shows the effects of the first requests: found only a part of the rows, such as one page, expected all";
-    return { partial, ...last };
+    return isList ? { partial: failure, ...last } : { effects: null, records: null, quiet: false, failure };
   }
 
   /** The key in a record that is only a part of the key that was sent, or null. */

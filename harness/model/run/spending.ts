@@ -12,6 +12,8 @@ export const spendingSchema = z.strictObject({
   created: z.array(z.string()).optional(),
   /** An experiment showed that the service responds with 429 to a duplicate in flight. */
   conflictsWith429: z.literal(true).optional(),
+  /** A key got 429 again and again, while new keys right after it were served. */
+  stores429: z.literal(true).optional(),
 });
 
 export type Spending = z.output<typeof spendingSchema>;

@@ -33,13 +33,13 @@ export async function lastListReading(list: PagedList, reader: Reader): Promise<
     if (isOver && grows) return { ...last, quiet: true, partial: "the list still got rows of this run at its end" };
     isQuiet = !grows && (isOver || !lacks(last) || last.partial !== undefined);
   }
-  if (!isWhole(last) || !lacks(last)) return { ...last, quiet: last.failure === null };
+  if (last.failure !== null || !lacks(last)) return { ...last, quiet: last.failure === null };
   const whole = await read("whole");
   // A list that never shows its end may be cut off, unless it has the newest object.
   const mayBeCut = !list.walker.showsEnd && lacks(whole, acknowledged.slice(-1));
   const cut = `${list.walker.source.line} lacks the newest objects, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
   const partial = whole.failure ?? whole.partial ?? (mayBeCut ? cut : undefined);
-  return { ...(countOf(whole) > countOf(last) ? whole : last), quiet: true, ...(partial && { partial }) };
+  return { ...(countOf(whole) >= countOf(last) ? whole : last), quiet: true, ...(partial && { partial }) };
 }
 
 function countOf({ effects }: GroundTruthReading): number {

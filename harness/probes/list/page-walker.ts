@@ -1,6 +1,6 @@
 /** Goes from one page of a list to the next, and finds the way by experiment. */
 
-import { parseJson, valueAt } from "../../core/json.ts";
+import { parseJson, parseJsonWithIds, valueAt } from "../../core/json.ts";
 import { excerpt, type Responded } from "../../model/target/operation.ts";
 import { hasMore, nextLinkOf, type Page, pageOf } from "./page.ts";
 import { linkPager, type Pager, pagersFor } from "./pagers.ts";
@@ -15,7 +15,7 @@ export interface ListSource {
 
 /** Ends a list that never ends. */
 const PAGES_MAX = 2_000;
-/** New rows at the head of a list can push a whole page onto the next one. A further page without news ends the list. */
+/** Pages that are not full, or that have no new row, end a list. One alone may come from the writes of other clients. */
 const STALE_PAGES_MAX = 1;
 /** The responses to a page number beyond the last. */
 const BEYOND = [204, 404, 416];
@@ -27,6 +27,7 @@ export class PageWalker {
   /** It has shown a second page, or has said that there is none. */
   showsEnd = false;
   #pager: Pager | undefined;
+  #rowsMax = 0;
   /** The last page for which no way was found. A list that announced no further page may get one later. */
   #triedOn: Page | undefined;
 
@@ -55,7 +56,9 @@ export class PageWalker {
     for (let [page, count, stale] = [first, 1, 0]; count <= PAGES_MAX; count += 1) {
       const rows = seen.size === 0 ? page.rows : page.rows.filter((row) => !seen.has(this.identityOf(row)));
       yield { ...page, rows };
-      stale = rows.length === 0 && page.rows.length > 0 ? stale + 1 : 0;
+      this.#rowsMax = Math.max(this.#rowsMax, page.rows.length);
+      const isShort = hasMore(page) === undefined && page.rows.length < this.#rowsMax;
+      stale = isShort || (rows.length === 0 && page.rows.length > 0) ? stale + 1 : 0;
       const next = stale > STALE_PAGES_MAX ? undefined : await this.nextOf(page, guesses);
       const goesOn = hasMore(page) === true && page.rows.length > 0;
       if (next === undefined && goesOn) throw new Error(this.#whyNoNext(page));
@@ -88,8 +91,10 @@ export class PageWalker {
       if (path === undefined || tried.has(path)) continue;
       tried.add(path);
       const next = await this.pageIfAny(path);
-      // The control: a list that ignores the parameter may have got new rows meanwhile.
-      if (next && this.#follows(next, page) && this.#follows(next, await this.page(page.path))) return pager;
+      if (next === undefined || !this.#follows(next, page)) continue;
+      // The control: a list that ignores the parameter may have got a page of new rows meanwhile.
+      const fresh = await this.page(page.path);
+      if (this.#follows(await this.page(path), fresh)) return pager;
     }
     this.#triedOn = page;
     return undefined;
@@ -98,7 +103,7 @@ export class PageWalker {
   #follows(next: Page, { rows }: Page): boolean {
     const [before, after] = [rows.map(this.identityOf), next.rows.map(this.identityOf)];
     const last = after.at(-1);
-    // A list that has only moved by new rows still begins with a row that the other page has near its top.
+    // A page that has only gained new rows still has the first row of the earlier one.
     return last !== undefined && !before.includes(last) && !before.slice(0, 1).some((id) => after.includes(id));
   }
 
@@ -114,7 +119,7 @@ export class PageWalker {
     const { line } = this.source;
     const { status, body, headers } = response;
     if (!isPage(response)) throw new Error(`${line} responded ${status} with ${excerpt(body.text)}, expected 200`);
-    const document = parseJson(body.text);
+    const document = parseJsonWithIds(body.text);
     if (document === undefined)
       throw new Error(`${line} responded with ${excerpt(body.text) || "an empty body"}, expected JSON`);
     return pageOf(path, document, headers, this.rowsAt);

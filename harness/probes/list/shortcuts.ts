@@ -32,11 +32,13 @@ export async function nearEnd(walker: PageWalker, second: string): Promise<strin
   const pathAt = (pages: number): string => withParameter(second, name, start + pages * step);
   const firstRowAt = async (pages: number) => (await walker.pageIfAny(pathAt(pages)))?.rows.map(walker.identityOf)[0];
   // Some services return their last page for any larger number.
-  const beyond = await firstRowAt(JUMP_PAGES_MAX);
+  const beyond = new Set([undefined, await firstRowAt(JUMP_PAGES_MAX)]);
   let [low, high] = [0, JUMP_PAGES_MAX];
   while (high - low > NEAR_PAGES) {
     const middle = Math.min(4 * low + NEAR_PAGES, Math.floor((low + high) / 2));
-    if ([undefined, beyond].includes(await firstRowAt(middle))) high = middle;
+    const row = await firstRowAt(middle);
+    if (beyond.size > 1 && !beyond.has(row)) beyond.add(await firstRowAt(JUMP_PAGES_MAX));
+    if (beyond.has(row)) high = middle;
     else low = middle;
   }
   return pathAt(low);

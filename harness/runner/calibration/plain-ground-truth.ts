@@ -15,11 +15,12 @@ const RECORD_WITHIN_MS = 2_000;
 
 export async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
   const { name, effects } = stage.target.file;
-  if (effects === undefined) return null;
+  // The experiments of `--effects` have seen such an effect already.
+  if (effects === undefined || stage.target.remote?.list !== undefined) return null;
   const isThere = (groundTruth: GroundTruthReading): boolean =>
     groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
   const { list } = stage.groundTruth;
-  // The first object shows where the list grows, and how long it lags. `--effects` has shown that before.
+  // The first object shows where the list grows, and how long it lags.
   if (list && list.firstRow === undefined && !stage.target.file.operations[endpoint]?.setup)
     await onList(stage, () => list.locate((row) => JSON.stringify(row).includes(reference), stage.signal));
   const first = await stage.groundTruth.read();

@@ -1,6 +1,6 @@
 /** The ids of the objects that a run has created at a service that Idemproof did not start. */
 
-import { parseJson, valueAt } from "../../core/json.ts";
+import { parseJsonWithIds, valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { Spending } from "../../model/run/spending.ts";
@@ -29,7 +29,7 @@ function shownBy(outcome: Outcome | undefined): unknown {
     ?.replace(/\/?(\?.*)?$/s, "")
     .split("/")
     .at(-1);
-  return { body: parseJson(outcome.body.text), headers: { location: { id } } };
+  return { body: parseJsonWithIds(outcome.body.text), headers: { location: { id } } };
 }
 
 /** Empty: the response has none. */
@@ -61,7 +61,7 @@ export function recordSpending({ target, journal, now, secrets }: StageParts): S
   const spending = {
     ...meter.counts,
     ...(meter.remote.isDirect && { created: createdAt(meter).map((id) => redacted(id, secrets)) }),
-    ...(throttlingOf(meter).conflictsWith429 && { conflictsWith429: true as const }),
+    ...throttlingOf(meter).findings,
   };
   journal.record({ type: "spent", at: now(), spending });
   return spending;

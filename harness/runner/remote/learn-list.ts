@@ -98,13 +98,16 @@ function idOf(row: unknown, sent: Sent, pointers: readonly string[]): Id | undef
   })[0];
 }
 
-/** A changed marker would hide its row, so its field is no part of the outcome. */
+/** A changed marker would hide its row, so its field stays in the outcome only if that has no other. */
 function withMarker(target: Target, pointer: string): Target {
   const given = operationOf(target).outcome;
   const outcome = Array.isArray(given)
     ? given.filter((one) => one !== pointer)
     : Object.fromEntries(Object.entries(given).filter(([one]) => one !== pointer));
-  return withOperation(withField(target, { pointer, value: MARKER }), { outcome });
+  return withOperation(
+    withField(target, { pointer, value: MARKER }),
+    Object.keys(outcome).length > 0 ? { outcome } : {},
+  );
 }
 
 /** Undefined: the row does not show the marker. */
@@ -174,13 +177,16 @@ function withEffects(
   const meter = meterOf(given);
   const listed = meter && listedOf(meter);
   if (listed && id) listed.idAt = id.inResponse;
+  const [, inBody] = /^\/body(\/.*)/.exec(id?.inResponse ?? "") ?? [];
   followList(effects, list, (rows) => {
     const reading = read(rows);
     for (const row of reading.rows)
       if (textOf(row["operation"]).startsWith(stage.runId)) listed?.ids.add(textOf(row["id"]));
-    return reading;
+    // An id that no response has would be compared with another field of that name.
+    return inBody
+      ? reading
+      : { ...reading, columns: ["operation"], rows: reading.rows.map(({ operation }) => ({ operation })) };
   });
-  const [, inBody] = /^\/body(\/.*)/.exec(id?.inResponse ?? "") ?? [];
-  const target = inBody ? withOperation(given, { answer: { id: inBody } }) : given;
+  const target = withOperation(given, inBody ? { answer: { id: inBody } } : {});
   return { ...target, file: { ...target.file, effects } };
 }

@@ -22,8 +22,13 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
     timeoutMs,
     send,
   });
+  // A shared sandbox fails now and then.
+  const get: typeof source.get = async (path) => {
+    const response = await source.get(path).catch(() => undefined);
+    return response && response.status < 500 ? response : source.get(path);
+  };
   const path = http.slice("GET ".length);
-  const list = new PagedList(new PageWalker(source, written?.rows, written?.columns["id"]), path);
+  const list = new PagedList(new PageWalker({ ...source, get }, written?.rows, written?.columns["id"]), path);
   if (written === undefined) {
     await onList(stage, async () => list.open(await list.walker.page(path)));
     return list;

@@ -23,6 +23,8 @@ export interface Likeness {
   readonly keyAt?: string;
 }
 
+type Owned = { operation: string | undefined };
+
 /** The own amount lies this far below the given one. A run also sends its neighbours. */
 export const TAG_DISTANCE = { least: 5, most: 95 };
 /** Other scenarios may put so many rows between a row and its duplicate. */
@@ -45,23 +47,31 @@ export function rowsById(listed: readonly unknown[], writes: readonly Write[], l
     (own) => !keyAt && own.some(mayHaveCreated) && own.every((one) => idIn(one, id.inResponse) === ""),
   );
   const isOwnAmount = tag !== undefined && !others.some(({ row }) => isNear(valueAt(row, tag.pointer), tag));
-  const named = recent.filter(({ operation }) => operation);
-  const ours = recent.filter((one) => one.operation || twins.includes(one));
-  for (const twin of isOwnAmount ? twins.slice(nameless.length) : []) {
-    const distances = named.flatMap((one) => {
-      const own = byOperation.get(one.operation ?? "") ?? [];
-      const hasSpare = own.length > ours.filter(({ operation }) => operation === one.operation).length;
-      const hasRaced = own.some((write) => hasRival(write, own));
-      // Of two neighbours, the earlier one is the original.
-      const distance = Math.abs(ours.indexOf(twin) - ours.indexOf(one) - 0.5) + (hasRaced ? 0 : NEAR_ROWS);
-      return hasSpare ? { operation: one.operation, distance } : [];
-    });
-    twin.operation = distances.sort((one, other) => one.distance - other.distance)[0]?.operation;
-  }
+  if (isOwnAmount) giveToNeighbours(twins.slice(nameless.length), recent, byOperation);
   const open = twins.filter(({ operation }) => !operation).length;
   const partial = `the list has ${counted(open, "new row")} with the values of the request and an id that no response had. They may be duplicates, or objects of other clients: write \${operation} into a field of --body that the list shows`;
   const rows = all.flatMap((one) => (one.operation ? { operation: one.operation, id: one.id } : []));
   return { columns: ["operation", "id"], rows, ...(open > 0 && { partial }) };
+}
+
+/** Each twin goes to the nearest row whose operation had a further request, and rather to one that began in a race. */
+function giveToNeighbours(
+  twins: readonly Owned[],
+  rows: readonly Owned[],
+  writes: ReadonlyMap<string, readonly Write[]>,
+): void {
+  const named = rows.flatMap(({ operation = "" }, at) => {
+    const [first, ...later] = writes.get(operation) ?? [];
+    return first ? { operation, at, spare: later.length, hasRaced: hasRival(first, later) } : [];
+  });
+  for (const twin of twins) {
+    // Of two neighbours, the earlier one is the original.
+    const place = rows.indexOf(twin) - 0.5;
+    const distanceOf = ({ at, hasRaced }: (typeof named)[number]) => Math.abs(place - at) + (hasRaced ? 0 : NEAR_ROWS);
+    const [nearest] = named.filter(({ spare }) => spare > 0).sort((one, other) => distanceOf(one) - distanceOf(other));
+    twin.operation = nearest?.operation;
+    if (nearest) nearest.spare -= 1;
+  }
 }
 
 /** The fields of a row that have a value of the request. */
@@ -73,7 +83,7 @@ export function echoedIn(row: unknown, request: unknown, idAt: string): readonly
 }
 
 /** The oldest first, from the first row of this run. `operations`: in the order in which they were sent. */
-function sinceFirst<Row extends { operation: string | undefined }>(rows: Row[], operations: readonly string[]): Row[] {
+function sinceFirst<Row extends Owned>(rows: Row[], operations: readonly string[]): Row[] {
   const turns = rows.flatMap(({ operation }) => (operation ? operations.indexOf(operation) : []));
   const sorted = (turns[0] ?? 0) > (turns.at(-1) ?? 0) ? rows.toReversed() : rows;
   return turns.length === 0 ? [] : sorted.slice(sorted.findIndex(({ operation }) => operation));

@@ -6,6 +6,7 @@
 
 import { burst } from "../../burst/burst.ts";
 import { onceFor } from "../../core/once-for.ts";
+import type { Spending } from "../../model/run/spending.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { AttemptBuilder, type BuiltAttempt } from "../sending/attempt-builder.ts";
 import type { StageParts } from "../stage-parts.ts";
@@ -23,13 +24,22 @@ class Throttling {
   #conflict: string | undefined;
   #storesRefusals = false;
   #controls = 0;
+  readonly #waits = new Set<Promise<void>>();
 
   constructor(meter: Meter) {
     this.#meter = meter;
   }
 
-  get conflictsWith429(): boolean {
-    return this.#conflict !== undefined;
+  get findings(): Pick<Spending, "conflictsWith429" | "stores429"> {
+    return {
+      ...(this.#conflict !== undefined && { conflictsWith429: true }),
+      ...(this.#storesRefusals && { stores429: true }),
+    };
+  }
+
+  /** Waits for the requests that are being sent again now. Resolves to whether there were any. */
+  async settled(): Promise<boolean> {
+    return (await Promise.allSettled(this.#waits)).length > 0;
   }
 
   /** Notes how a request ended. False: a rate limit may have refused it, so call `outlast`. */
@@ -41,7 +51,13 @@ class Throttling {
   }
 
   /** Calls `sendAgain` until the rate limit lets the request through. Throws `Spent` if it may not be sent again. */
-  async outlast(stage: StageParts, first: Write, sendAgain: () => Promise<Outcome>): Promise<void> {
+  outlast(stage: StageParts, first: Write, sendAgain: () => Promise<Outcome>): Promise<void> {
+    const wait = this.#outlast(stage, first, sendAgain).finally(() => this.#waits.delete(wait));
+    this.#waits.add(wait);
+    return wait;
+  }
+
+  async #outlast(stage: StageParts, first: Write, sendAgain: () => Promise<Outcome>): Promise<void> {
     if (this.#mayBeConflict(first)) {
       this.#experiment ??= this.#tryDuplicate(stage, first);
       await this.#experiment;

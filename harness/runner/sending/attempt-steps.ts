@@ -12,6 +12,7 @@ import { withinLimit } from "../../plan/within-limit.ts";
 import type { FaultRunner, ScenarioParts } from "../faults/fault-runner.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
 import { meterOf, Spent } from "../remote/meter.ts";
+import { throttlingOf } from "../remote/throttling.ts";
 import type { Stage } from "../stage.ts";
 import type { AttemptBuilder, BuiltAttempt } from "./attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./message-record.ts";
@@ -112,7 +113,17 @@ export class AttemptSteps {
   async persist(step: Extract<Step, { do: "persist" }>): Promise<void> {
     for (const wave of wavesOf(this.#chosen(step), this.#burstMax()))
       await Promise.all(wave.map((plan) => this.#persist(plan)));
+    await this.#untilThrottledClientsRetry();
     if (this.#spent) throw this.#spent;
+  }
+
+  /** Their time in the scenario may have passed while they waited for the rate limit. A stored 429 needs their retries. */
+  async #untilThrottledClientsRetry(): Promise<void> {
+    const { target } = this.#stage;
+    const meter = meterOf(target);
+    if (meter === undefined || !(await throttlingOf(meter).settled())) return;
+    for (const built of throttlingOf(meter).findings.stores429 ? [...this.#sender.open.values()] : [])
+      await this.#sender.send([this.#builder.again(built)], "none");
   }
 
   /** The clients of these operations of earlier tries retry until they have a final response. */

@@ -14,7 +14,14 @@ function profile(file: Json): readonly Mistake[] {
   const given = valueIn(file, path);
   const known = contracts.map(({ id }) => id);
   if (typeof given !== "string" || known.includes(given)) return [];
-  return [{ path, problem: `found ${found(given)}, expected one of ${known.join(", ")}${suggestion(given, known)}` }];
+  // A publisher is nearer to its own versions than to a name with similar letters.
+  const versions = known.filter((id) => id.startsWith(`${given.toLowerCase()}-`));
+  return [
+    {
+      path,
+      problem: `found ${found(given)}, expected one of ${known.join(", ")}${suggestion(given, versions.length > 0 ? versions : known)}`,
+    },
+  ];
 }
 
 function levels(file: Json): readonly Mistake[] {

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { chosenTarget } from "./chosen-target.ts";
+import { partsAt } from "./target-parts.ts";
+
+const given = { url: ["http://127.0.0.1:1"], request: "POST /orders" };
+
+test("a curl command gives a form, the place of its key, and a source without its secrets", async () => {
+  const curl =
+    "curl 'http://127.0.0.1:1/orders?api_key=Zq7Lw2Xv9Kp4' -u sk_Hn6Tq81x: -H 'X-Idempotency-Key: a' -d amount=5";
+  const [{ target, source }] = await partsAt(undefined, { curl, effects: "/orders?api_key=Zq7Lw2Xv9Kp4" });
+  expect(target.file.operations["request"]?.request.form).toEqual({ amount: "5" });
+  expect(target.contract.key.placement).toEqual({ header: "x-idempotency-key" });
+  expect(source).toMatchObject({ headers: ["authorization"], keyHeader: "x-idempotency-key: ${key}" });
+  expect(JSON.stringify(source)).not.toMatch(/Zq7Lw2|sk_Hn6|Basic/);
+});
+
+test.each([
+  [{ contract: "stripe" }, /--contract: found .*did you mean stripe-v1/],
+  [{ rateLimit: "25" }, /--rate-limit: found 25, expected .* 25\/s/],
+  [{ effects: "DELETE /orders" }, /--effects: found DELETE/],
+  [{ effects: "GET http://127.0.0.1:2/orders" }, /on the host of --url/],
+  [{ body: "amount=5", outcome: ["/amout"] }, /--outcome: found \/amout, expected a field of --body/],
+])("the mistake in %j is named by its flag", async (options, message) => {
+  await expect(chosenTarget(undefined, { ...given, ...options })).rejects.toThrow(message);
+});

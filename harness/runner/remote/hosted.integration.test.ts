@@ -1,0 +1,65 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { idemproof } from "../../dev/testing/command.ts";
+import { SANDBOX_TOKEN, type SandboxOptions, startSandbox } from "../../dev/testing/hosted-sandbox.ts";
+import type { Report } from "../../report/report.ts";
+
+const CAP = 60;
+const TIMEOUT_MS = 120_000;
+
+/** Each run must keep its cap, its bound, and its secret. */
+async function runAt(options: SandboxOptions, ...flags: string[]) {
+  using sandbox = await startSandbox({ oldRows: 200, hasOthers: true, ...options });
+  const { url, truth } = sandbox;
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-hosted-"));
+  await using _ = { [Symbol.asyncDispose]: () => rm(directory, { recursive: true }) };
+  const curl = `curl ${url}/p -H 'Authorization: Bearer ${SANDBOX_TOKEN}' -d amount=1999 -d currency=usd`;
+  const { stdout, stderr } = await idemproof([
+    ...["run", "--curl", curl, "--contract", "neutral", "--effects", "GET /p", "--max-objects", String(CAP)],
+    ...["--quick", "--json", "--except", "client-network", "--report-dir", directory, ...flags],
+  ]);
+  expect(truth.created.length).toBeLessThanOrEqual(CAP);
+  expect(truth.requests).toBeLessThanOrEqual(Number(/at most (\d+) requests/.exec(stderr)?.[1]));
+  expect(stdout + stderr + (await readFile(join(directory, "history.ndjson")))).not.toContain(SANDBOX_TOKEN);
+  const report: Report = JSON.parse(stdout);
+  const failed = report.invariants.flatMap(({ id, verdict }) => (verdict === "fail" ? id : []));
+  const atOnce = report.routes?.[0]?.cells?.find(({ situation }) => situation === "at-once")?.state;
+  return { ...report, failed, atOnce, truth };
+}
+
+const live = (name: string, work: () => Promise<void>) => test.concurrent(name, work, TIMEOUT_MS);
+
+live("a whole list proves a loss", async () => {
+  expect((await runAt({ defect: "loses" })).failed).toEqual(["acknowledged-effect-exists"]);
+});
+
+live("a correct sandbox with a lagging list passes within --rate-limit, and the report has its ids", async () => {
+  const { verdict, spent, truth } = await runAt({ limit: 15, lagMs: 700, paging: "cursor" }, "--rate-limit", "15/s");
+  expect([verdict, truth.throttled]).toEqual(["pass", 0]);
+  expect(spent?.created?.toSorted()).toEqual(truth.created.toSorted());
+});
+
+live("a service that executes every request fails within the cap, behind a limit that no header names", async () => {
+  const { failed, spent, truth } = await runAt({ defect: "always", limit: 20, bucket: 10 });
+  expect(failed).toContain("at-most-one-effect");
+  expect(spent?.throttled).toBe(truth.throttled);
+});
+
+live("a 429 for a duplicate in flight is no rate limit, and equal objects of others are no duplicates", async () => {
+  const { verdict, spent, atOnce } = await runAt({ conflict: 429, hasNoText: true, latencyMs: 60 });
+  expect({ verdict, atOnce, ...spent }).toMatchObject({ verdict: "pass", atOnce: "pass", conflictsWith429: true });
+});
+
+live("a hidden race fails without a marker, and a link to another host gets no request", async () => {
+  using other = await startSandbox();
+  const { atOnce } = await runAt({ defect: "race", hasNoText: true, latencyMs: 60, linksTo: other.url });
+  expect([atOnce, other.truth.requests]).toEqual(["fail", 0]);
+});
+
+live("a part of a list proves a duplicate, and no loss", async () => {
+  const part = { paging: "dead-end", oldRows: 0, isOldestFirst: true, latencyMs: 60 } as const;
+  const [correct, racing] = await Promise.all([runAt(part), runAt({ ...part, defect: "race" })]);
+  expect([correct.verdict, correct.failed, racing.failed]).toEqual(["inconclusive", [], ["at-most-one-effect"]]);
+});
