@@ -22,9 +22,10 @@ const BATCH_SECONDS = 100;
 /** Tests that have one of these in their path or name always run. */
 const ALWAYS = [
   // The data of users.
-  /safety|sandbox|project-copy|(existing|given)-server|nothing of the user's|nothing is sent before|never sent to|allowHost/,
+  /safety|sandbox|project-copy|(existing|given)-server/,
+  /nothing of the user's|a user's server|is not changed|nothing is sent before|never sent to|allowHost/,
   // Their secrets.
-  /secrets|kept-secret|(no|its|prints a) (secret|password)|stays out of|no file contains/,
+  /secrets|kept-secret|(no|its|prints a) (secret|password)|stays out of|stays secret|no file contains/,
   // Earlier releases.
   /release[\w.-]*\.test|(first|earlier|former) release/,
   // Each fault, each invariant, and the first commands that a user types.
