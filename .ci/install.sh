@@ -50,7 +50,7 @@ if is_part; then
 fi
 
 # The git URL compiles the project, so the other ways run beside it.
-way "a git URL" "npm install 'git+file://$PWD' && npx idemproof $run" &
+way "a git URL" "npm install --allow-git=root 'git+file://$PWD' && npx idemproof $run" &
 from_git=$!
 for one in tarball with_npx global; do "$one" || failed=1; done
 # Without root, every way above ran as an ordinary user.

@@ -23,7 +23,7 @@ if [ -n "${IDEMPROOF_VERSION:-}" ]; then
   # An action that a workflow names by its path has no repository but its own clone.
   origin=file://$(cd "$GITHUB_ACTION_PATH" && pwd)
   [ -z "${IDEMPROOF_REPOSITORY:-}" ] || origin=$GITHUB_SERVER_URL/$IDEMPROOF_REPOSITORY.git
-  if ! npm install --prefix "$place" --no-audit --no-fund "git+$origin#$IDEMPROOF_VERSION"; then
+  if ! npm install --prefix "$place" --no-audit --no-fund --allow-git=root "git+$origin#$IDEMPROOF_VERSION"; then
     echo "::error::The input 'version' cannot be installed from $origin. Name a tag or commit that git can read there, or remove the input." >&2
     exit 2
   fi
