@@ -1,5 +1,5 @@
 /** Recognises what Idemproof writes into a project by its contents. A user's file or folder may have the same name. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "./or-else.ts";
 
@@ -8,6 +8,10 @@ export const RUN_MARKS = { claim: "writing", logs: ".idemproof", history: "histo
 
 const CLAIM_LINE = /^\d+ \S+ \d{4}-\S+Z [\da-f-]{36}$/m;
 const OF_RUNS = /\/\.idemproof\/(runs|failures|keep|again)$/;
+const IN_A_REPORT = /^(history\.ndjson|report\.\w+|junit\.xml|logs|writing)$/;
+const OUTPUT_NAME = /\.(txt|out|err)$|\/(std)?(out|err)[^/]*$/;
+const OUTPUT_LINE = /^(idemproof: |idemproof \S+ +\(seed \d|wrote \S+\.ya?ml with )/m;
+const STREAMS = ["/dev/stdout", "/dev/stderr"].map((path) => orElse(() => realpathSync.native(path), path));
 
 /** The report directory of any run, also of one that has only begun. */
 export function isRunFolder(folder: string): boolean {
@@ -20,6 +24,17 @@ export function isRunFolder(folder: string): boolean {
 export function holdsOnlyRuns(folder: string): boolean {
   const isOfRuns = (name: string): boolean => holdsOnlyRuns(join(folder, name));
   return isRunFolder(folder) || orElse(() => readdirSync(folder).every(isOfRuns), false);
+}
+
+/** A report directory with nothing else in it. The user may also have chosen the folder of the project. */
+export function isBareRunFolder(folder: string): boolean {
+  return isRunFolder(folder) && orElse(() => readdirSync(folder).every((name) => IN_A_REPORT.test(name)), false);
+}
+
+/** The user has sent the output of this run, or of an earlier one, to that file. */
+export function isSavedOutput(path: string): boolean {
+  if (STREAMS.includes(path)) return true;
+  return OUTPUT_NAME.test(path) && !/\/(node_modules|site-packages)\//.test(path) && OUTPUT_LINE.test(textOf(path));
 }
 
 export function isTargetFile(path: string): boolean {

@@ -1,6 +1,8 @@
 /** The entries of a project's copy, with what the file system knows about their use. */
+
 import { lstatSync, readdirSync, utimesSync } from "node:fs";
 import { orElse } from "../../core/or-else.ts";
+import { isBareRunFolder } from "../../core/own-files.ts";
 
 export interface CopyEntry {
   readonly kind: "folder" | "file" | "link";
@@ -27,7 +29,7 @@ export function entriesIn(
   for (const name of orElse(() => readdirSync(`${base}${folder}`), [])) {
     const path = `${folder}/${name}`;
     const facts = OF_ENVIRONMENT.test(path) ? undefined : lstatSync(base + path, { throwIfNoEntry: false });
-    if (facts === undefined || facts.isSocket()) continue;
+    if (facts === undefined || facts.isSocket() || (facts.isDirectory() && isBareRunFolder(path))) continue;
     const isUsed = facts.atimeMs > 0;
     if (facts.isDirectory()) {
       entriesIn(base, isFirst, path, entries.set(path, { kind: "folder", stamp: "", isUsed }));

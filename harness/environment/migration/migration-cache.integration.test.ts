@@ -77,6 +77,9 @@ test("a slow migration is reused until something changes that it has used", asyn
   await write("server.mjs", `${await readFile(join(folder, "server.mjs"), "utf8")}\n// other code`);
   await mkdir(join(folder, "reports"));
   await write("smoke.routes.yaml", "");
+  await write("out-1.txt", "idemproof: the sandbox is on\n");
+  await mkdir(join(folder, "second"));
+  await write("second/history.ndjson", "");
   vi.stubEnv("TICKET_OF_TODAY", "7");
   expect(await start()).toBe("one+far");
 

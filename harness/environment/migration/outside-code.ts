@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { holdsOnlyRuns, isTargetFile } from "../../core/own-files.ts";
+import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../../core/own-files.ts";
 import { templatesOf } from "../../model/target/target-start.ts";
 import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from "../sandbox/paths.ts";
 import type { TargetStart } from "../start/target-command.ts";
@@ -18,11 +18,11 @@ const VIRTUAL_FOLDERS = ["/dev", "/proc", "/sys"];
 /** They lead to code elsewhere, as after `pip install -e`. */
 const NAMING_FILE = /\/(__editable__[^/]*\.py|[^/]+\.(pth|egg-link|sh)|\.env[\w.]*)$/;
 const BYPRODUCT =
-  /\/(\.git|\.github|\.idemproof|__pycache__|reports\/latest)(\/|$)|\/(\.gitignore|nohup\.out|[^/]+\.(routes\.yaml|log|md))$/;
+  /\/(\.git|\.github|\.idemproof|__pycache__|reports\/latest)(\/|$)|\/(\.gitignore|[^/]+\.(routes\.yaml|log|md))$/;
 
 /** Idemproof, an editor, or a tool writes it between two runs. It counts only if the migration reads it. */
 export function isByproduct(path: string): boolean {
-  if (BYPRODUCT.test(path) || (/\/target[\w.-]*$/.test(path) && isTargetFile(path))) return true;
+  if (BYPRODUCT.test(path) || isSavedOutput(path) || (/\/target[\w.-]*$/.test(path) && isTargetFile(path))) return true;
   const [reports] = /^.*?\/reports(\/[^/]+|$)/.exec(path) ?? [];
   return reports !== undefined && holdsOnlyRuns(reports);
 }

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync, utimesSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { holdsOnlyRuns, isTargetFile } from "../../core/own-files.ts";
+import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../../core/own-files.ts";
 import type { Target } from "../../model/target/target.ts";
 import { extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin, withParents } from "../sandbox/paths.ts";
@@ -35,7 +35,7 @@ export function whyBuild(target: Target, built: string): string | null {
     const isTop = path === root || path === directory || names.some((name) => MANIFESTS.includes(name));
     // The time of a folder shows that a source was removed. At the top of a project, each new output changes it too.
     if (facts !== null && !isTop && facts.mtimeMs >= builtMs && !programs.some((one) => dirname(one) === path)) {
-      if (isTargetFile(path) || (names.length > 0 && holdsOnlyRuns(path))) continue;
+      if (isTargetFile(path) || isSavedOutput(path) || (names.length > 0 && holdsOnlyRuns(path))) continue;
       return `${relative(directory, path)} is newer than ${built}`;
     }
     for (const name of names) {

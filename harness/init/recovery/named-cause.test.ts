@@ -74,12 +74,21 @@ test("a made-up secret goes after a 401, but not after a 500, and never if the u
 });
 
 test("a variable that the error names gets the value of the project, and a port gets a port", async () => {
-  expect((await starts(ended("Error: USE_QUEUE is required"), "", "USE_QUEUE=false\nTITLE=Tea Shop"))[1]).toEqual({
+  expect(
+    (
+      await starts(ended("Error: Configuration key app.useQueue does not exist"), "", "USE_QUEUE=false\nTITLE=Tea Shop")
+    )[1],
+  ).toEqual({
     USE_QUEUE: "false",
     TITLE: "Tea Shop",
   });
   expect((await starts(ended("Error: CHAT_PORT is required"), ""))[1]).toEqual({ CHAT_PORT: "${sharedPort.chatport}" });
   expect(await starts(ended("Error: missing row for SHOP_MODE"), 'process.env.SHOP_MODE ?? "b2b"')).toEqual([{}]);
+});
+
+test("a made-up password for mail comes with a user", async () => {
+  const [first = {}] = await starts(ended(""), "login(process.env.MAIL_USER, process.env.MAIL_PASSWORD)");
+  expect(Object.keys(first)).toEqual(["MAIL_USER", "MAIL_PASSWORD"]);
 });
 
 test("an empty secret of a provider stays empty, and a switch against TLS keeps its value", async () => {

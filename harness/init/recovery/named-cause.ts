@@ -1,7 +1,9 @@
 /** Each try of `init` is a start of the service, so it needs a cause that the error names. A warning names none. */
+
 import type { Failure } from "../../core/fail.ts";
 import { isErrorLine } from "../../environment/process/log-errors.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { upperName } from "../project/settings/env-values.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { outputOf } from "./lead.ts";
 
@@ -15,9 +17,9 @@ export function errorsOf({ refusal, log = "" }: Failure): string {
   return [refusal?.shown, ...lines].filter(Boolean).join("\n");
 }
 
-/** Settings often have the name of their variable in small letters. */
+/** Settings often have the name of their variable in small letters, or in camel case. */
 export function namesVariable(text: string, name: string): boolean {
-  return text.split(/\W+/).some((word) => word === name || (name.includes("_") && word.toUpperCase() === name));
+  return text.split(/\W+/).some((word) => word === name || (name.includes("_") && upperName(word) === name));
 }
 
 /** The failure is that of a step, or names a variable, a file, or a worker, that `given` has and `plain` has not. */

@@ -25,7 +25,7 @@ import { errorsOf, namesAddition, namesVariable } from "./named-cause.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
-import { variableLeads, withheldLeads } from "./variable-leads.ts";
+import { variableLeads, withheldLeads, withheldText } from "./variable-leads.ts";
 
 /** Each is a start of the service. */
 const TRIES_MAX = 16;
@@ -125,6 +125,7 @@ async function withChanges<Result>(
     const next = move && keepsGivenValues(move.given) ? { ...move, lead: tried } : open.left.shift();
     if (next === undefined || tries === TRIES_MAX || isLateAgain) {
       if (open.draft !== "") await output.save(open.draft);
+      process.stderr.write(withheldText(open.failure, open.base, service));
       throw afterFirstError(firstFailure, open.failure, open.kept);
     }
     tried = next.lead;

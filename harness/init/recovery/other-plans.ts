@@ -29,7 +29,7 @@ const OTHER_STORE = new RegExp(
 );
 const STORE_PORT = /(?::|\.PGSQL\.)(?:543\d|330[6-9]|63(?:79|80)|5672)$/;
 const NO_CONFIG =
-  /(load|read|open)\w* .*\.env\b|(\.env|config|settings).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
+  /(load|read|open)\w* .*\.env\b|(\.env|config|settings)(?!\w* key).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
 const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
 /** The program has not got as far as the code of the service. */
 const CANNOT_LOAD =

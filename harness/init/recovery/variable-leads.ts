@@ -1,4 +1,5 @@
 /** What a failure says about the variables that `init` has withheld or made up. A change stays only if it gets further. */
+import { escaped } from "../../core/escaped.ts";
 import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
 import { mainErrorIn } from "../../environment/process/log-errors.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -56,6 +57,14 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
   return changes.length === 0
     ? []
     : [{ subject: `${test ? "test" : "start"} without ${namesOf(unset)}`, changes, isUnsolved }];
+}
+
+/** A line for the user, who may know a cause that the error does not name. Another note names the optional features. */
+export function withheldText(failure: Failure, given: Given, service: Service): string {
+  const unset = unsetOf(failure, given, service).filter((one) => !service.optional?.includes(one));
+  return unset.length === 0
+    ? ""
+    : `init has not set ${escaped(namesOf(unset))}. If the service needs one of them, add it with --env\n`;
 }
 
 /** The key of a provider comes with its mock. */

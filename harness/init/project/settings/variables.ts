@@ -177,6 +177,8 @@ function smtpValue({ name, value }: Known): string | undefined {
   if (!/(^|_)(SMTP|E?MAIL(ER)?)_/.test(name)) return undefined;
   if (/(HOST|SERVER)$/.test(name)) return "${dependency.smtp.host}";
   if (name.endsWith("PORT")) return "${dependency.smtp.port}";
+  // A client refuses a made-up password that has no user.
+  if (/USER(NAME)?$/.test(name) && value === "") return "idemproof@example.com";
   return /(?<!IN|(IGNORE|DISABLE|SKIP|NO)_(START)?)(SECURE|SSL|TLS)$/.test(name)
     ? value === "True"
       ? "False"
