@@ -8,7 +8,7 @@ import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { ownTokens } from "../guessing/own-token.ts";
-import { callLeads } from "../operations/unanswered.ts";
+import { callLeads, unansweredOf } from "../operations/unanswered.ts";
 import type { Output } from "../output.ts";
 import { STRIPE_BY_HOST } from "../project/dependencies.ts";
 import { hasStripeKey } from "../project/settings/variables.ts";
@@ -139,9 +139,9 @@ async function withChanges<Result>(
   }
 }
 
-/** The service starts now, and not because `init` has left something out. Its earlier error would then mislead. */
+/** The service gets further now, and not because `init` has left something out. Its earlier error would then mislead. */
 function isRepaired(lead: Lead | undefined, earlier: Failure, later: Failure): boolean {
-  if (lead?.subject === PORT) return true;
+  if (lead?.subject === PORT || (unansweredOf(earlier) && !unansweredOf(later))) return true;
   return (
     earlier.service?.at === "start" && later.service?.at !== "start" && later.step === undefined && !lead?.isRetraction
   );
