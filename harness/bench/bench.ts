@@ -14,6 +14,7 @@ import { Failure, messageOf } from "../core/fail.ts";
 import { endedProcessOf } from "../environment/running-target.ts";
 import { readHistory } from "../history/read-history.ts";
 import { judge } from "../judge/judge.ts";
+import { allowanceOf } from "../load/remote/allowance.ts";
 import { Sender } from "../load/sender/sender.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
@@ -73,6 +74,7 @@ export async function bench(
     for (const { stage } of benches) await unlessOverdue(readGroundTruth(stage), signal);
     const lost = lossIn(benches);
     const ending: Ending = lost === null ? "done" : "target-lost";
+    if (loaded.generated.notStarted > 0) for (const one of benches) checkAllowance(one);
     for (const one of benches) one.end(signal.aborted ? "interrupted" : ending, lost);
   } catch (error) {
     if (loaded === null) throw error;
@@ -84,12 +86,22 @@ export async function bench(
   }
   options.progress.step("judging");
   const measured: MeasuredTarget[] = [];
-  for (const { operation, measurements, exactCosts, priced, storage, cleanup, caveats, history } of benches) {
+  for (const {
+    operation,
+    measurements,
+    exactCosts,
+    priced,
+    storage,
+    cleanup,
+    caveats,
+    history,
+    remoteFacts,
+  } of benches) {
     const shown = (doing: string) => (share: number) =>
       options.progress.computing?.(`${doing} the history of ${operation.target.file.name}`, share);
     const recorded = await readHistory(join(options.directory, history), shown("reading"));
     const judgement = judge(recorded, invariants, shown("judging"));
-    const judged = { ...judgedBy(judgement, operation), history, check: options.checkCommand(history) };
+    const judged = { ...judgedBy(judgement, operation), ...remoteFacts, history, check: options.checkCommand(history) };
     measured.push({ operation, measurements, exactCosts, priced, storage, cleanup, caveats, judged });
   }
   const durationMs = Math.round(now() / 1000);
@@ -102,6 +114,21 @@ export function checkNames(targets: readonly Target[]): void {
   if (repeated !== undefined) {
     throw new Failure("usage", `expected a different name for each target, found two with the name ${repeated}`);
   }
+}
+
+/** A bench that has sent only a part of its schedule does not pass. */
+function checkAllowance({ stage }: TargetBench): void {
+  const allowance = allowanceOf(stage.target);
+  if (allowance?.isBlocked)
+    throw new Failure(
+      "not-ready",
+      "the service responds with 429 for over a minute: wait until its limit is renewed, and name it, such as --rate-limit 1000/h",
+    );
+  if (allowance?.left === 0)
+    throw new Failure(
+      "usage",
+      "the bench reached its bound of requests before its end: name the --rate-limit, or raise --max-objects",
+    );
 }
 
 /** Describes the process of a target or of its environment that has ended. Null if all are running. */

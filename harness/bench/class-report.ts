@@ -33,6 +33,7 @@ export function classReportOf(name: BenchClass, measured: Measured, blocks: numb
     shedAt = [],
     timedOut = 0,
     impossible = 0,
+    throttled = 0,
     histogram = null,
   } = measurement ?? {};
   return {
@@ -46,6 +47,7 @@ export function classReportOf(name: BenchClass, measured: Measured, blocks: numb
     shed: shedAt.length,
     timedOut,
     impossible,
+    ...(throttled > 0 && { throttled }),
     figures: measurement === undefined ? [] : figuresOf(measurement, reference, blocks, seed),
     maxMicros: values.length === 0 ? null : values.reduce((most, value) => Math.max(most, value), 0),
     curve: measurement === undefined ? [] : curveOf(measurement),

@@ -8,6 +8,7 @@ import { busyCaveats } from "./caveats/busy-machine.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
+import { hiddenDuplicates } from "./hidden-duplicates.ts";
 import { isTooLateFor, TAIL_MICROS, whyLate } from "./lateness.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { Measurements } from "./measurements.ts";
@@ -33,7 +34,7 @@ export interface MeasuredTarget {
   readonly cleanup: MeasuredCleanup | null;
   readonly judged: Pick<
     BenchTarget,
-    "verdict" | "reasons" | "violations" | "attempts" | "history" | "check" | "booksNote" | "rules"
+    "verdict" | "reasons" | "violations" | "attempts" | "history" | "check" | "booksNote" | "rules" | "spent" | "notes"
   >;
 }
 
@@ -145,20 +146,24 @@ function targetReportOf(measured: MeasuredTarget, loaded: Loaded, at: number, vo
 
 export function judgedBy(
   judgement: Judgement,
-  { target: { file } }: MeasuredOperation,
+  { target }: MeasuredOperation,
 ): Omit<MeasuredTarget["judged"], "history" | "check"> {
   const rules = judgement.history.run?.rules;
+  const doubts = judgement.result === "pass" ? hiddenDuplicates(judgement.history, target) : [];
   return {
-    verdict: judgement.result,
-    reasons: [...judgement.reasons, ...judgement.scenarios.flatMap(({ reasons }) => reasons)],
+    verdict: doubts.length > 0 ? "inconclusive" : judgement.result,
+    reasons: [...judgement.reasons, ...judgement.scenarios.flatMap(({ reasons }) => reasons), ...doubts],
     violations: violationsIn(judgement),
     attempts: judgement.history.attempts,
-    booksNote:
-      file.effects === undefined
-        ? `${file.name} has no \`effects\` in its target file, so effects were not checked`
-        : null,
+    booksNote: booksNoteOf(target),
     ...(rules && { rules: [...rules] }),
   };
+}
+
+function booksNoteOf({ file, remote }: MeasuredOperation["target"]): string | null {
+  if (file.effects !== undefined) return null;
+  if (!remote?.isDirect) return `${file.name} has no \`effects\` in its target file, so effects were not checked`;
+  return `only the responses were checked${remote.list ? "" : ": add --effects 'GET <the list of the objects>'"}`;
 }
 
 function violationsIn({ invariants }: Judgement): BenchTarget["violations"] {

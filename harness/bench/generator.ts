@@ -4,12 +4,14 @@
  */
 
 import { newHistogram } from "../load/figures/histogram.ts";
+import { type Allowance, allowanceOf, isThrottled } from "../load/remote/allowance.ts";
 import type { Sender } from "../load/sender/sender.ts";
 import { loopClock, openLoop } from "../load/shapes/open-loop.ts";
 import { isShed } from "../model/run/shed-load.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import type { Start } from "./key-holders.ts";
+import { limitedLoop, type Turn } from "./limited-loop.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { type ClassMeasurement, measure } from "./measurements.ts";
 
@@ -18,6 +20,7 @@ export interface GeneratorOptions {
   /** With more requests in flight, the target does not keep up, and the load ends. */
   readonly inFlightMax: number;
   readonly signal: AbortSignal;
+  readonly allowance?: Allowance | undefined;
   readonly onStart: (index: number) => void;
 }
 
@@ -51,11 +54,16 @@ export async function generate(
   const [first] = targets;
   if (first === undefined) throw new Error("a load needs a target");
   const sending: Sending = { sender: options.sender, holdersInFlight: new Set(), shedHolders: new Set() };
-  return generateWith(starts, first.stage, options, (start, intended) => {
-    const target = targets[start.target];
-    if (target === undefined) throw new Error("every start has a target");
-    return send(target, start, intended, sending);
-  });
+  return generateWith(
+    starts,
+    first.stage,
+    { ...options, allowance: allowanceOf(first.stage.target) },
+    (start, intended, turn) => {
+      const target = targets[start.target];
+      if (target === undefined) throw new Error("every start has a target");
+      return send(target, start, intended, sending, turn);
+    },
+  );
 }
 
 /** `sendOne` gets the time at which the request should have started. */
@@ -63,7 +71,7 @@ export async function generateWith<Planned extends Pick<Start, "at">>(
   starts: readonly Planned[],
   { now, signal }: Pick<LoadTarget["stage"], "now" | "signal">,
   options: Omit<GeneratorOptions, "sender">,
-  sendOne: (start: Planned, intended: Micros) => Promise<void>,
+  sendOne: (start: Planned, intended: Micros, turn?: Turn) => Promise<void>,
 ): Promise<Generated> {
   const lateness = newHistogram();
   const pending = new Set<Promise<void>>();
@@ -74,29 +82,29 @@ export async function generateWith<Planned extends Pick<Start, "at">>(
   let isOverrun = false;
   let inFlightHalfway = 0;
   let inFlightAtEnd = options.inFlightMax;
-  await openLoop(
-    starts.map(({ at }) => began + at),
-    loopClock(now),
-    (index, late) => {
-      const start = starts[index];
-      if (start === undefined) throw new Error("every time has a start");
-      isOverrun = pending.size >= options.inFlightMax;
-      if (failure !== null || options.signal.aborted || isOverrun) return false;
-      lateness.recordValue(Math.max(1, Math.round(late)));
-      options.onStart(index);
-      const request = sendOne(start, began + start.at)
-        .catch((error: unknown) => {
-          failure ??= { error };
-        })
-        .finally(() => pending.delete(request));
-      pending.add(request);
-      started += 1;
-      mostInFlight = Math.max(mostInFlight, pending.size);
-      if (started === Math.floor(starts.length / 2)) inFlightHalfway = pending.size;
-      if (started > starts.length * LAST_SHARE) inFlightAtEnd = Math.min(inFlightAtEnd, pending.size);
-      return true;
-    },
-  );
+  const begin = (index: number, late: Micros, turn?: Turn): boolean => {
+    const start = starts[index];
+    if (start === undefined) throw new Error("every time has a start");
+    isOverrun = pending.size >= options.inFlightMax;
+    if (failure !== null || options.signal.aborted || isOverrun) return false;
+    lateness.recordValue(Math.max(1, Math.round(late)));
+    options.onStart(index);
+    const request = sendOne(start, began + start.at, turn)
+      .catch((error: unknown) => {
+        failure ??= { error };
+      })
+      .finally(() => pending.delete(request));
+    pending.add(request);
+    started += 1;
+    mostInFlight = Math.max(mostInFlight, pending.size);
+    if (started === Math.floor(starts.length / 2)) inFlightHalfway = pending.size;
+    if (started > starts.length * LAST_SHARE) inFlightAtEnd = Math.min(inFlightAtEnd, pending.size);
+    return true;
+  };
+  const [times, { allowance }] = [starts.map(({ at }) => began + at), options];
+  await (allowance
+    ? limitedLoop(times, { allowance, now, signal: options.signal }, begin)
+    : openLoop(times, loopClock(now), begin));
   await unlessOverdue(Promise.all(pending), signal);
   // For example, the history cannot be written any more.
   if (failure !== null) throw (failure as { error: unknown }).error;
@@ -125,13 +133,19 @@ interface Sending {
 }
 
 /** `intended`: when the request should have started. */
-async function send(target: LoadTarget, { request, holder }: Start, intended: Micros, sending: Sending): Promise<void> {
+async function send(
+  target: LoadTarget,
+  { request, holder }: Start,
+  intended: Micros,
+  sending: Sending,
+  turn?: Turn,
+): Promise<void> {
   const { sender, holdersInFlight, shedHolders } = sending;
   const { stage, traffic, measurements } = target;
   if (request === null) {
     if (holder === null) return;
     holdersInFlight.add(holder);
-    const { outcome } = await sendAndRecord(target, traffic.holder(holder), sender);
+    const { outcome } = await sendAndRecord(target, traffic.holder(holder), sender, turn?.ticket);
     if (isShed(outcome)) shedHolders.add(holder);
     holdersInFlight.delete(holder);
     return;
@@ -145,9 +159,15 @@ async function send(target: LoadTarget, { request, holder }: Start, intended: Mi
     return;
   }
   const wasHeld = holder !== null && holdersInFlight.has(holder);
-  const { outcome, at } = await sendAndRecord(target, traffic.build(plan), sender);
+  const { outcome, at: endedAt } = await sendAndRecord(target, traffic.build(plan), sender, turn?.ticket);
   const belongs = traffic.belongs(request.class, outcome);
-  if (request.class === "first-use" && belongs) traffic.remember(plan, at);
+  if (request.class === "first-use" && belongs) traffic.remember(plan, endedAt);
+  if (plan.key === null && belongs) traffic.expect(plan);
+  if (turn && !belongs && isThrottled(outcome)) {
+    if (isCounted) measurement.throttled += 1;
+    return;
+  }
+  const at = endedAt - (turn?.heldMicros ?? 0);
   // A cut connection gives the client no response, so it counts like a timeout.
   const latency = outcome.kind === "responded" ? at - intended : Math.max(at - intended, stage.timeoutMs * 1000);
   const hasWaitedForHolder = wasHeld && !holdersInFlight.has(holder);

@@ -28,6 +28,21 @@ test("the usual lateness must be small beside the figure that is measured", () =
   expect(whyLate(lateness, slow, null)).toBeNull();
 });
 
+test("a difference that is lost in the noise of a network is measured by its interval", () => {
+  const [absolute, difference] = [
+    { value: 150e3, low: 140e3, high: 160e3 },
+    { value: 100, low: -6e3, high: 6e3 },
+  ];
+  const remote = targets.map((target) => ({
+    ...target,
+    classes: target.classes.map((one) => ({
+      ...one,
+      figures: one.figures.map((figure) => ({ ...figure, absolute, difference })),
+    })),
+  }));
+  expect(whyLate({ p50: 700, p99: 3_000, max: 3_000 }, remote, null)).toBeNull();
+});
+
 test.each([
   ["first-use.p99 < 20ms", true],
   ["first-use.p99 < 100ms", false],

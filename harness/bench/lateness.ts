@@ -38,7 +38,10 @@ function effectsOf({ classes, comparedWith }: BenchTarget): readonly number[] {
     if (median === undefined) return [];
     if (name === "replay") return median.absolute.value;
     const isOverhead = name === "first-use" && comparedWith === "baseline";
-    return isOverhead && median.difference ? Math.abs(median.difference.value) : [];
+    if (!isOverhead || !median.difference) return [];
+    const { value, low, high } = median.difference;
+    // A difference near zero says only that it lies within its interval.
+    return Math.max(Math.abs(value), (high - low) / 2);
   });
 }
 

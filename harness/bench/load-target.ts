@@ -1,8 +1,10 @@
 /** A target under load: where its requests are recorded, what makes them, and what was measured. */
 
+import { allowanceOf } from "../load/remote/allowance.ts";
 import type { Sender } from "../load/sender/sender.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 import { redactedOutcome } from "../model/target/secrets.ts";
+import type { Ticket } from "../runner/remote/pace.ts";
 import type { Stage } from "../runner/stage.ts";
 import type { Measurements } from "./measurements.ts";
 import type { BenchAttempt, Traffic } from "./traffic.ts";
@@ -13,17 +15,22 @@ export interface LoadTarget {
   readonly measurements: Measurements;
 }
 
-/** `at`: when the outcome was known. */
+/** `at`: when the outcome was known. Without `given`, it first waits for its turn at a rate limit. */
 export async function sendAndRecord(
   { stage }: LoadTarget,
   { id, replica, request, text }: BenchAttempt,
   sender: Sender,
+  given?: Ticket,
 ): Promise<{ outcome: Outcome; at: Micros }> {
   const url = stage.running.urls[replica];
   if (url === undefined) throw new Error(`there is no replica ${replica}`);
+  const allowance = allowanceOf(stage.target);
+  const ticket = given ?? (allowance && (await allowance.turn(stage.signal)));
+  if (ticket === null) return { outcome: { kind: "refused", reason: "no request was left" }, at: stage.now() };
   stage.journal.recordText(`{"type":"invoked","at":${stage.now()},"attempt":${text}}`);
   const outcome = await sender.send(url, request);
   const at = stage.now();
+  allowance?.land(outcome, ticket);
   const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
   stage.journal.record({ type: "completed", at, attemptId: id, outcome: recorded });
   return { outcome, at };

@@ -74,7 +74,7 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
 }
 
 function reasonsAgainst(
-  { file, contract }: Target,
+  { file, contract, remote }: Target,
   operation: TargetOperation,
   hasBaseline: boolean,
   again: boolean,
@@ -94,6 +94,6 @@ function reasonsAgainst(
   } else if (contract.leaseMs !== "undocumented" && contract.leaseMs <= operation.slow.ms) {
     reasons.conflict = "the lease ends before the slow request does";
   }
-  const mismatch = whyNoMismatchOf(contract, operation);
+  const mismatch = whyNoMismatchOf(contract, operation, remote?.isDirect);
   return mismatch === null ? reasons : { ...reasons, mismatch };
 }

@@ -27,6 +27,8 @@ export interface ClassMeasurement extends Sample {
   timedOut: number;
   /** Requests that were not sent because they needed a used key, and no such key existed. */
   impossible: number;
+  /** With `--url` or `--rate-limit`: requests that got 429. They are in no other figure. */
+  throttled: number;
 }
 
 export function newMeasurement(): ClassMeasurement {
@@ -42,6 +44,7 @@ export function newMeasurement(): ClassMeasurement {
     unanswered: 0,
     timedOut: 0,
     impossible: 0,
+    throttled: 0,
   };
 }
 

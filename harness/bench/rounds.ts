@@ -20,9 +20,9 @@ const RATE_MAX = 150;
 const SAMPLES = { least: 2 * BLOCKS_MIN, first: 100 };
 const FIRST_ROUND_MS = 5_000;
 /** Limit for all rounds, with the users and setups that they need. */
-const ROUNDS_MS = 20_000;
+export const ROUNDS_MS = 20_000;
 /** A threshold is a gate. One that stopped at a good moment would be met too often. */
-const WITH_THRESHOLDS_MS = 60_000;
+export const WITH_THRESHOLDS_MS = 60_000;
 
 /** Sends one round. `isCut`: no further round may follow. */
 export type SendRound = (

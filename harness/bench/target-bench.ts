@@ -9,6 +9,7 @@ import { watchWallClock } from "../environment/machine/wall-clock.ts";
 import type { CountedReplicas } from "../environment/replicas/bench-replicas.ts";
 import { Journal } from "../history/journal.ts";
 import { emptyOf, makeLogs } from "../history/report-directory.ts";
+import { allowanceOf } from "../load/remote/allowance.ts";
 import { Sender } from "../load/sender/sender.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
@@ -25,6 +26,7 @@ import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { commitCaveats } from "./caveats/cheap-commits.ts";
 import { developmentCaveats } from "./caveats/development-server.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
+import { learnOperation } from "./direct-operation.ts";
 import { type ExactCosts, exactCostsOf } from "./exact-costs.ts";
 import { checkFill } from "./expired-records.ts";
 import type { LoadTarget } from "./load-target.ts";
@@ -37,6 +39,7 @@ import { StatementLog } from "./price/statement-log.ts";
 import { NOT_STARTED, Tracer } from "./price/tracer.ts";
 import { type Replicas, replicasOf } from "./replica-numbers.ts";
 import type { BenchClass } from "./report/bench-class.ts";
+import type { BenchTarget } from "./report/bench-report.ts";
 import type { Load } from "./schedule.ts";
 import { makeUsedKeys, sendSingle } from "./single-request.ts";
 import { type MeasuredStorage, measureStorage } from "./storage.ts";
@@ -61,6 +64,7 @@ interface Started {
   readonly counted: CountedReplicas | string;
   readonly replicas: Replicas;
   readonly sender: Sender;
+  readonly notes: readonly string[];
 }
 
 export class TargetBench implements Subject, AsyncDisposable {
@@ -86,12 +90,12 @@ export class TargetBench implements Subject, AsyncDisposable {
   }
 
   static async open(
-    operation: MeasuredOperation,
+    given: MeasuredOperation,
     isOneOfMany: boolean,
     now: () => number,
     options: BenchOptions,
   ): Promise<TargetBench> {
-    const { target } = operation;
+    const { target } = given;
     const { backends = {}, signal, progress, timeoutMs } = options;
     const folder = isOneOfMany ? target.file.name : "";
     const directory = join(options.directory, folder);
@@ -114,13 +118,14 @@ export class TargetBench implements Subject, AsyncDisposable {
       const replicas = replicasOf(running, typeof counted === "string" ? null : counted);
       const parts = { runId: newRunId(), target, running, journal, secrets, now, signal, timeoutMs };
       // Logins and setups go only to the replicas that stay.
-      const stage = { ...openStage({ ...parts, name: "calm" }), running: { ...running, urls: replicas.urls } };
-      await stage.sessions.open();
+      const opened = { ...openStage({ ...parts, name: "calm" }), running: { ...running, urls: replicas.urls } };
+      await opened.sessions.open();
+      const { stage, operation, notes } = await learnOperation(opened, given, options.choices);
       // A late second effect may come after the last responses, right before the database is read.
       stage.groundTruth.expectLate();
       const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
       const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
-      const started = { environment, counted, replicas, sender: new Sender(timeoutMs) };
+      const started = { environment, counted, replicas, notes, sender: new Sender(timeoutMs) };
       return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), started);
     } catch (error) {
       await environment[Symbol.asyncDispose]();
@@ -137,6 +142,11 @@ export class TargetBench implements Subject, AsyncDisposable {
     return this.loadTarget.stage;
   }
 
+  get remoteFacts(): Pick<BenchTarget, "spent" | "notes"> {
+    const spent = allowanceOf(this.stage.target)?.spent(this.stage.secrets);
+    return spent ? { spent, notes: [...this.#started.notes] } : {};
+  }
+
   /** Checks that the target is ready, and measures exact costs, the price of a key, and storage. */
   async measureSingles(options: BenchOptions): Promise<void> {
     const { stage, loadTarget, operation } = this;
@@ -148,6 +158,11 @@ export class TargetBench implements Subject, AsyncDisposable {
     this.caveats.push(...(await commitCaveats(stage)));
     if (options.expired !== null) await checkFill(stage);
     this.#recordStart();
+    if (stage.target.remote?.isDirect) {
+      this.priced = { reason: "a URL shows no statements" };
+      this.storage = { reason: "storage was not measured: a URL shows no database" };
+      return;
+    }
     options.progress.step(`counting what one request of ${operation.target.file.name} costs`);
     await this.#count();
     this.storage = await measureStorage(loadTarget, operation, this.#started.sender, options.progress.step);

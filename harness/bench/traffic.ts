@@ -53,6 +53,7 @@ export class Traffic {
   readonly #templates = new Map<string, RequestTemplate>();
   readonly #sessions: Stage["sessions"];
   #version = 0;
+  readonly #groundTruth: Stage["groundTruth"];
   readonly #keys: Stage["keys"];
   /** The part that the names of all operations share. */
   readonly #sharedNames: Omit<OperationNames, "operation">;
@@ -63,6 +64,7 @@ export class Traffic {
     const { retentionMs } = measured.target.contract;
     this.#measured = measured;
     this.#builder = new AttemptBuilder(stage, BENCH_SCENARIO);
+    this.#groundTruth = stage.groundTruth;
     this.#keys = stage.keys;
     this.#sessions = stage.sessions;
     const { reference, uuid } = this.#builder.namesOf("load");
@@ -174,9 +176,16 @@ export class Traffic {
   }
 
   /** Lets replays and mismatches use the key of this first use. */
-  remember({ number }: LoadPlan, respondedAt: Micros): void {
+  remember(plan: LoadPlan, respondedAt: Micros): void {
+    const { number } = plan;
+    this.expect(plan);
     if (number === undefined) throw new Error("every first use of a load has a number");
     this.#used.add(number, respondedAt);
+  }
+
+  /** The last reading of a list that lags waits for the object of this request. */
+  expect({ operation, names }: LoadPlan): void {
+    if (this.#groundTruth.list) this.#groundTruth.expect((names ?? this.#builder.namesOf(operation)).reference);
   }
 
   /** Is this the response that the class is about? The invariants judge all others, but they are not what is measured. */

@@ -2,7 +2,7 @@
 
 import type { Generated } from "./generator.ts";
 import { tailText } from "./lateness.ts";
-import { type BenchTarget, type ClassReport, statusesText } from "./report/bench-report.ts";
+import { type BenchTarget, type ClassReport, SAMPLES_MIN, statusesText } from "./report/bench-report.ts";
 import { SHED_STATUSES } from "./report/bench-shed.ts";
 import type { Load } from "./schedule.ts";
 
@@ -67,6 +67,9 @@ function classWarnings(report: ClassReport): string[] {
     return [
       `no ${name} request was sent, because there was no used key that the service still remembers: raise --rate, or start the service with a longer retention`,
     ];
+  }
+  if (report.throttled && samples < SAMPLES_MIN.p50) {
+    return [`the rate limit let only ${samples} ${name} requests through: name it with --rate-limit, or lower --rate`];
   }
   if (shed > 0 && shed === samples) {
     return [`every ${name} request was shed (429, 503, or a timeout): switch the rate limit off, or lower --rate`];

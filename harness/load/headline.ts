@@ -10,6 +10,9 @@ import { countText, percentText, rateText, timeText } from "./report/load-words.
 
 type Concluded = Omit<LoadReport, "headline">;
 
+/** A cap of objects may end the traffic at once. The shortest planned load takes a second. */
+const RATE_MS_MIN = 900;
+
 export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadReport["headline"] {
   return [rateSentence(report, isGeneratorBehind), harmSentence(report) + heldRulesText(report)];
 }
@@ -27,8 +30,13 @@ function heldRulesText({ watched, result }: Concluded): string {
   return count === undefined ? "" : ` ${counted(count, "rule")} held.`;
 }
 
-function rateSentence({ load, steps, held, figures, peak, total }: Concluded, isGeneratorBehind: boolean): string {
+function rateSentence(
+  { load, steps, held, figures, peak, total, spent }: Concluded,
+  isGeneratorBehind: boolean,
+): string {
   if (total.requests === 0) return "No load was measured.";
+  if (spent !== undefined && total.durationMs < RATE_MS_MIN)
+    return `The traffic ended after ${counted(total.requests, "request")}, too soon to measure a rate.`;
   const best = steps[held ?? -1];
   if (load.mode === "connections") {
     const how = load.isOfJourneys ? `with ${load.connections} users at once` : `over ${load.connections} connections`;

@@ -6,6 +6,9 @@ import { Meter } from "./figures/meter.ts";
 import { JudgeThread } from "./judging/judge-thread.ts";
 import { mixFor } from "./measured-load.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
+import { allowanceOf } from "./remote/allowance.ts";
+import { isListed } from "./remote/listed-effects.ts";
+import { RemoteTraffic } from "./remote/remote-traffic.ts";
 import type { Sender } from "./sender/sender.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { Clients } from "./traffic/clients.ts";
@@ -31,7 +34,9 @@ export function runningLoad(
   const paced = pacedLoad(ready, options, { sender, stop, meter });
   const direct = stage.running.urls.slice(0, ready.replicas).map((url, number) => ({ number, url }));
   const thread = stage.running.dependencies?.thread;
+  const allowance = allowanceOf(stage.target);
   const parts = {
+    remote: allowance && new RemoteTraffic(allowance, stop.signal),
     measured,
     stage,
     windows,
@@ -101,6 +106,7 @@ export function startJudge(
     names: running.names,
     processorUrl: facts.books.downstream ? (running.processor?.url ?? null) : null,
     secrets,
+    isListed: isListed(stage),
     setups: { rules: stage.setupRows.rules, directory },
   };
   const settings = {

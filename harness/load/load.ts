@@ -24,6 +24,7 @@ import { runningLoad, startJudge, supervise } from "./load-parts.ts";
 import { type LoadEnd, measuredLoad } from "./measured-load.ts";
 import type { Measures } from "./metrics/load-metrics.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
+import { isListed, listedEffects } from "./remote/listed-effects.ts";
 import type { LoadReport } from "./report/load-report.ts";
 import { countText } from "./report/load-words.ts";
 import { Sender } from "./sender/sender.ts";
@@ -155,17 +156,19 @@ async function prepare(
 }
 
 async function lastFindings(
-  { windows, deadline, meter }: RunningLoad,
+  load: RunningLoad,
   judge: JudgeThread,
   lastMarker: string | null,
   progress: Progress,
 ): Promise<Findings> {
+  const { windows, deadline, meter, stage } = load;
   await windows.closeAll();
+  const listed = isListed(stage) ? await listedEffects(load, progress) : undefined;
   using _ = showTimeLeft(progress, deadline, "judge", () => {
     const [left, all] = [judge.progress.unjudged, windows.all].map(({ operations }) => countText(operations));
     return left === "0" ? "judging: looking for late effects" : `judging: ${left} of ${all} operations left`;
   });
-  return await judge.finish(lastMarker, meter);
+  return await judge.finish(lastMarker, meter, listed);
 }
 
 async function sendTraffic(load: PacedLoad, usualMs: number, progress: Progress): Promise<void> {

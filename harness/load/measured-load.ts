@@ -13,6 +13,7 @@ import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
 import type { LoadReport, LoadViolation } from "./report/load-report.ts";
 import { joinedWatched, NOTHING_WATCHED, type Watched } from "./report/load-watched.ts";
 import { countText } from "./report/load-words.ts";
+import { spentText } from "./report/spent-words.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { type OperationMix, sendsKeys } from "./traffic/operation-mix.ts";
 import { unmeasuredLoad } from "./unmeasured-load.ts";
@@ -37,7 +38,8 @@ export function measuredLoad(
   options: LoadOptions,
   outcome: Outcome,
 ): MeasuredLoad {
-  const { plan, measured } = load;
+  const { plan, measured, remote } = load;
+  const spent = remote?.allowance.spent(load.stage.secrets);
   const { facts, origin } = ready;
   const { findings: found, notes, ...end } = outcome;
   const findings = { ...found, weakEvidence: found.weakEvidence.concat(ready.question ?? []) };
@@ -52,7 +54,13 @@ export function measuredLoad(
     watched.tables.length + watched.queries.length > 0 || facts.books.downstream === true || hasCalls;
   return {
     ...base,
-    notes: [...notes, ...notesOf(load, ready, options, { findings, hasGroundTruth })],
+    notes: [
+      ...notes,
+      ...notesOf(load, ready, options, { findings, hasGroundTruth }),
+      ...(remote?.notes ?? []),
+      ...(spent ? [spentText(spent, "load.json")] : []),
+    ],
+    ...(spent && { spent }),
     target: facts.target,
     contract: facts.contract.id,
     ...end,
@@ -74,6 +82,7 @@ export function measuredLoad(
         ...undecidedGaps(ready, findings, hasGroundTruth),
         ...(hasGroundTruth ? [] : blindSpots(load, findings)),
         ...faultGaps(load, end),
+        ...(remote?.gaps(plan) ?? []),
       ],
     },
     watched,
@@ -133,17 +142,25 @@ function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTrut
 }
 
 /** Without a ground truth, a second execution shows only as a response that differs from the first. */
-function blindSpots({ measured, meter }: RunningLoad, { operations, gaps, tellsReplays }: Findings): readonly string[] {
+function blindSpots(
+  { measured, meter, remote }: RunningLoad,
+  { operations, gaps, tellsReplays }: Findings,
+): readonly string[] {
   const reasons = [
-    measured.target.contract.replay.body !== "verbatim" && "the contract lets a replay differ from the first response",
+    measured.target.contract.replay.body !== "verbatim" &&
+      !remote?.areReplaysVerbatim &&
+      "the contract lets a replay differ from the first response",
     tellsReplays === false && "all responses are alike",
     meter.uncertain > 0 && `${countText(meter.uncertain)} requests got a 5xx or no response`,
     operations === 0 && gaps.length === 0 && "no responses could be compared",
   ];
   const reason = reasons.find((one) => one !== false);
-  return reason === undefined
-    ? []
-    : [`a duplicate may be hidden, because ${reason}. Add \`effects\` to the target file`];
+  return reason === undefined ? [] : [`a duplicate may be hidden, because ${reason}. Add ${effectsLine(measured)}`];
+}
+
+function effectsLine({ target }: OperationMix): string {
+  if (!target.remote?.isDirect) return "`effects` to the target file";
+  return target.remote.list ? "${operation} to --body" : "--effects 'GET <the list of the objects>'";
 }
 
 function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {
@@ -171,11 +188,12 @@ function notesOf(
   const dataFile = typeof file.data === "object" ? file.data.file : file.data;
   const mismatch = operations.every(({ changedField }) => changedField === null) ? operations[0].whyNoMismatch : null;
   const notes = [
-    !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
+    !hasGroundTruth && `only the responses were checked: add ${effectsLine(measured)}, to check the database too`,
     sendsKeys(measured) && plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
     plan.shape.mode === "connections" &&
       sendsKeys(measured) &&
       measured.baseline === null &&
+      !measured.target.remote?.isDirect &&
       operations.length === 1 &&
       "add `baseline` to the operation, to see the throughput without keys too",
     measured.target.keylessContracts !== undefined &&

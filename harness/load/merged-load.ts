@@ -48,6 +48,14 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
       gaps: reports.flatMap((report) => report.judged.gaps.map((gap) => named(report, gap))),
     },
     ...watchedBy(reports),
+    ...(first.spent && {
+      spent: {
+        writes: sum(({ spent }) => spent?.writes ?? 0),
+        reads: sum(({ spent }) => spent?.reads ?? 0),
+        throttled: sum(({ spent }) => spent?.throttled ?? 0),
+        created: reports.flatMap(({ spent }) => spent?.created ?? []),
+      },
+    }),
     ...(proof.length > 0 && { proof }),
     violations: combinedViolations(reports.flatMap(({ violations }) => violations)),
     shards: reports.map(({ shard, result, total }, index) => ({ index: shard?.index ?? index + 1, result, total })),

@@ -29,7 +29,7 @@ import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.
 import type { LoadPlan } from "./load-plan.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 import { FollowUpSender } from "./traffic/follow-up-sender.ts";
-import { hasFollowUps, isInMix, type OperationMix } from "./traffic/operation-mix.ts";
+import { hasFollowUps, isInMix, type OperationMix, operationMixOf } from "./traffic/operation-mix.ts";
 import { SampleFollower } from "./traffic/sample-follower.ts";
 import { type WatchSettings, watchSettingsOf } from "./watching/watch-settings.ts";
 
@@ -160,20 +160,20 @@ async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<St
 }
 
 async function checkedTarget(
-  given: OperationMix,
+  asked: OperationMix,
   opened: Stage,
   { plan, version, command, backends }: LoadOptions,
   check: CheckUndisturbed,
 ): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts" | "watch" | "question">> {
-  const {
-    caller,
-    target: { file },
-  } = given;
-  const alone = { ...opened, target: withOnlyMix(opened.target, given) };
+  const alone = { ...opened, target: withOnlyMix(opened.target, asked) };
   await using found = await calibrate([alone], plan.watches ? { isShared: plan.shard.count > 1, backends } : undefined);
   await check(found.stages[0]);
+  const [{ target: learned, groundTruth }] = found.stages;
+  // With `--url`, the first requests have found the marker and the list.
+  const given = learned.remote?.isDirect ? operationMixOf([learned], undefined) : asked;
+  const [{ caller }, { file }] = [given, given.target];
   const calibration = (await alone.state.tables?.handOver()) ?? null;
-  const { contract, keylessContracts } = found.stages[0].target;
+  const { contract, keylessContracts } = learned;
   const notes = [...found.notes];
   const baseline = plan.shape.mode === "connections" ? given.baseline : null;
   const { effects, question }: FoundEffects =
@@ -191,6 +191,7 @@ async function checkedTarget(
   const stage = {
     ...opened,
     target: measured.target,
+    groundTruth,
     running: { ...opened.running, urls: [...urls, ...baselineUrls] },
   };
   // The rules are judged for the whole load, and not for a window.

@@ -44,6 +44,8 @@ export async function waitForService(load: PacedLoad, ending: EndingTraffic): Pr
   });
   const isCut = (await deadline.within("service", wait(load, ending, state))) === TIME_IS_OVER;
   const { waitsFor, since, lastMarker, stillDown } = state;
+  const stopped = stillDown !== null && load.remote?.whyStopped;
+  if (stopped) return { lastMarker, stillDown: null, gap: stopped };
   if (!isCut || (stillDown !== null && performance.now() - since >= DOWN_MS_MIN))
     return { lastMarker, stillDown, gap: null };
   const { unfinished } = clients;

@@ -26,6 +26,8 @@ import type { TargetPart } from "../target/target-parts.ts";
 import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
 import { checkWindowsAreOurs, LOAD_FILES, pageCode, saveLoad, withEvidencePage } from "./load-files.ts";
+import { costOfLoad, fittedChoices } from "./remote-choices.ts";
+import { announceCost } from "./traffic-cost.ts";
 import { withoutSuites } from "./without-suites.ts";
 
 type Part = Pick<TargetPart, "target">;
@@ -45,7 +47,7 @@ export async function loadTarget(
   { signal, progress, onConcluded, endsWithinMs }: LoadObserver,
 ): Promise<LoadReport> {
   const [{ target }] = parts;
-  const choices = given.runName === undefined ? given : withSharedSeed(given);
+  const choices = fittedChoices(given.runName === undefined ? given : withSharedSeed(given), target.remote);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
   const weights = choices.operation === undefined ? undefined : weightsOf(choices.operation);
@@ -77,6 +79,7 @@ export async function loadTarget(
   const command = [ownCommand("load"), ...[...words, ...again].map(shellWord)].join(" ");
   // Its error shows when the page is written.
   await pageCode().catch(() => undefined);
+  announceCost("load", target, costOfLoad(plan));
   using deadline = new Deadline(signal, endsWithinMs);
   const found = await run({
     plan,

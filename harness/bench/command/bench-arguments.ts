@@ -1,16 +1,18 @@
 /** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
+
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type EnvironmentChoices, environmentArguments } from "../../api/run/backends.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
 import { typedMs, upToMs } from "../../cli/options/duration.ts";
 import { addDatabaseOption } from "../../cli/options/environment-options.ts";
 import { folderPath, upTo } from "../../cli/options/options.ts";
+import { addTrafficOptions, type TrafficOptions } from "../../cli/options/traffic-options.ts";
 import { PACES, type Pace } from "../../load/report/measurement.ts";
 import { collect, several } from "../../terminal/repeatable-options.ts";
 import type { Volume } from "../report/storage-report.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
-export interface BenchArguments extends EnvironmentChoices {
+export interface BenchArguments extends EnvironmentChoices, TrafficOptions {
   readonly rate?: number;
   readonly duration?: number;
   readonly pace: Pace;
@@ -82,7 +84,7 @@ export function addBenchOptions(command: Command): Command {
       "add this many expiring records, and measure latency during their cleanup",
       upTo(EXPIRED_MAX),
     );
-  return addDatabaseOption(withStorage)
+  return addDatabaseOption(addTrafficOptions(withStorage))
     .option(
       "--threshold <limit>",
       "a limit such as 'first-use.p99.difference < 5ms' or 'first-use.shed < 1%' (repeatable)",
@@ -108,11 +110,11 @@ export function volumeIn({ volume, retention }: BenchArguments): Volume {
   };
 }
 
-/** The arguments that repeat a bench with the same seed. */
-export function argumentsAgain(paths: readonly string[], options: BenchArguments, seed: number): readonly string[] {
+/** The arguments that repeat a bench with the same seed. `words` name its targets. */
+export function argumentsAgain(words: readonly string[], options: BenchArguments, seed: number): readonly string[] {
   const { rate, duration, pace, volume, retention, expired, operation, aa, threshold = [] } = options;
   return [
-    ...paths,
+    ...words,
     ...(rate === undefined ? [] : ["--rate", String(rate)]),
     ...(duration === undefined ? [] : ["--duration", String(duration)]),
     ...["--pace", pace, "--seed", String(seed)],
@@ -125,6 +127,7 @@ export function argumentsAgain(paths: readonly string[], options: BenchArguments
     ...threshold.flatMap((text) => ["--threshold", text]),
     ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),
     ...(options.lateness === undefined ? [] : ["--lateness", String(options.lateness)]),
+    ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
     ...environmentArguments(options),
   ];
 }

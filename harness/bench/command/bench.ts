@@ -4,15 +4,19 @@ import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { startedForLoad } from "../../api/load/load-target.ts";
+import { announceCost, dryRunText } from "../../api/load/traffic-cost.ts";
 import { withoutSuites } from "../../api/load/without-suites.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
 import { saveThenShow } from "../../api/reports/save-then-show.ts";
 import { backendsOf } from "../../api/run/backends.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
+import { isDirect } from "../../api/target/direct-options.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
 import { checkHasKeys } from "../../api/target/part-scenarios.ts";
-import { partsAt } from "../../api/target/target-parts.ts";
+import { partsAt, type TargetParts } from "../../api/target/target-parts.ts";
+import { sourceArguments } from "../../api/target/target-source.ts";
+import { withUsualContract } from "../../cli/options/traffic-options.ts";
 import { writeJobSummary } from "../../cli/output/job-summary.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
@@ -29,6 +33,9 @@ import { benchWithoutPass } from "../report/without-pass.ts";
 import { thresholdOf } from "../threshold.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
 import { printBench, writeBench } from "./bench-reports.ts";
+import { remoteLoadOf } from "./remote-load.ts";
+
+const NEED_STORES = ["route", "expired", "volume", "retention"] as const;
 
 export function benchCommand(): Command {
   const command = new Command("bench").argument(
@@ -42,7 +49,17 @@ export function benchCommand(): Command {
 
 async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
   const thresholds = (options.threshold ?? []).map(thresholdOf);
-  const targets = await targetsAt(paths, options);
+  checkCombination(paths, options);
+  const files: TargetParts[] = [];
+  for (const path of paths.length > 0 ? paths : [undefined])
+    files.push(await partsAt(path, withUsualContract(options)));
+  const targets = targetsIn(files, options);
+  const words = files.flatMap(([{ source }]) => (source ? sourceArguments(source) : []));
+  const remote = remoteLoadOf(targets, options);
+  if (options.dryRun) {
+    process.stdout.write(dryRunText("bench", targets[0]?.remote, remote, options.json));
+    return exitCodeOf("pass");
+  }
   for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
   if (options.expired !== undefined) checkFill(targets, options.operation);
   const progress = progressOn(process.stderr);
@@ -51,7 +68,12 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   await using _ = await ReportDirectory.claim(directory);
   const seed = options.seed ?? randomInt(SEED_MAX);
   const settings: BenchOptions = {
-    load: { rate: options.rate ?? null, durationMs: scaled(options.duration), pace: options.pace, seed },
+    load: {
+      rate: remote?.rate ?? options.rate ?? null,
+      durationMs: remote?.durationMs ?? scaled(options.duration),
+      pace: options.pace,
+      seed,
+    },
     volume: volumeIn(options),
     expired: options.expired ?? null,
     choices: { operation: options.operation, again: options.aa === true },
@@ -61,11 +83,12 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     timeoutMs: options.timeout,
     directory,
     version,
-    command: [ownCommand("bench"), ...argumentsAgain(paths, options, seed).map(shellWord)].join(" "),
+    command: [ownCommand("bench"), ...argumentsAgain(words, options, seed).map(shellWord)].join(" "),
     checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
     signal,
     progress,
   };
+  if (remote && targets[0]) announceCost("bench", targets[0], remote);
   const measuring = targets.some(({ file }) => file.journeys)
     ? (await import("../routes/route-bench.ts")).benchRoutes(targets, options.route, settings)
     : bench(targets, invariants, settings);
@@ -80,13 +103,19 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   return exitCodeOf(report.result);
 }
 
+function checkCombination(paths: readonly string[], options: BenchArguments): void {
+  if (options.rateLimit !== undefined && paths.length > 1)
+    throw new Failure("usage", `--rate-limit: found ${paths.length} targets, expected one`);
+  const flag = NEED_STORES.find((name) => options[name] !== undefined);
+  if (flag !== undefined && isDirect(options))
+    throw new Failure(
+      "usage",
+      `--${flag} does not apply with --url, because it needs the database of the service: leave it out, or use a target file`,
+    );
+}
+
 /** All are measured in one way: by their journeys with `--route` or if one has nothing else, or else by their operations. */
-async function targetsAt(
-  paths: readonly string[],
-  { route, operation }: BenchArguments,
-): Promise<readonly DescribedTarget[]> {
-  const files = [];
-  for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path));
+function targetsIn(files: readonly TargetParts[], { route, operation }: BenchArguments): readonly DescribedTarget[] {
   const isOfRoutes = route !== undefined || files.some(([{ target }]) => target.file.journeys);
   if (isOfRoutes && operation !== undefined)
     throw new Failure(

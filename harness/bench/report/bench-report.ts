@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { machineSchema, PACES, QUANTILES, type Quantile } from "../../load/report/measurement.ts";
 import { COSTS } from "../../model/run/cost.ts";
+import { spendingSchema } from "../../model/run/spending.ts";
 import { BENCH_CLASSES } from "./bench-class.ts";
 import { cleanupSchema } from "./cleanup-report.ts";
 import { storageSchema, volumeSchema } from "./storage-report.ts";
@@ -44,6 +45,8 @@ const benchClass = z.strictObject({
   timedOut: z.int().optional(),
   /** Requests that were not sent, because no suitable key was ready. */
   impossible: z.int(),
+  /** With `--url` or `--rate-limit`: requests that got 429. They are in no other figure. */
+  throttled: z.int().optional(),
   /** The quantiles for which there are enough samples. */
   figures: z.array(figure),
   maxMicros: z.number().nullable(),
@@ -143,6 +146,10 @@ const benchTarget = z.strictObject({
   check: z.string(),
   /** Why effects were not checked. Null if they were. */
   booksNote: z.string().nullable(),
+  /** Only with `--url` or `--rate-limit`. */
+  spent: spendingSchema.optional(),
+  /** Only with `--url`: what the first requests have found. */
+  notes: z.array(z.string()).optional(),
   /** The names of the `rules` of the target file. Left out if it has none. */
   rules: z.array(z.string()).optional(),
   /** Whether the interval of A/A at p50 contains zero. Null if A/A was not requested or had too few samples. */

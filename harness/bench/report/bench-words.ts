@@ -2,6 +2,7 @@
 
 import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import type { Quantile } from "../../load/report/measurement.ts";
+import { spentText } from "../../load/report/spent-words.ts";
 import { COSTS, type Cost } from "../../model/run/cost.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { type BenchReport, type BenchTarget, type ClassReport, type Estimated, statusesText } from "./bench-report.ts";
@@ -71,6 +72,7 @@ export function asideText(report: ClassReport): string {
   ];
   return [
     ...(shed > 0 ? [`${percentText(shedShareOf(report))} shed (${kinds.join(", ")})`] : []),
+    ...(report.throttled ? [`${countOf(report.throttled)} throttled and not timed`] : []),
     ...(strayed > 0 ? [`${countOf(strayed)} got an unexpected response${statusesText(others)}`] : []),
     ...(unmeasured > 0 ? [`${countOf(unmeasured)} of them not measured because the key was free`] : []),
     ...(unanswered > 0 ? [`${countOf(unanswered)} got no response`] : []),
@@ -148,6 +150,7 @@ export function unseenIn({ targets, generator }: BenchReport): string[] {
   const { lateMicros, lateMicrosMax, isLate } = generator;
   return [
     ...new Set(targets.flatMap((target) => unseenAt(target, nameOf(target, targets)))),
+    ...targets.flatMap(({ notes = [], spent }) => [...notes, ...(spent ? [spentText(spent, "bench.json")] : [])]),
     ...(isLate === false && lateMicros.p99 > lateMicrosMax
       ? [
           `1 % of the requests started more than ${millis(lateMicros.p99)} ms late, so p99 and max may be that much too high`,

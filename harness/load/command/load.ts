@@ -1,13 +1,18 @@
 /** `idemproof load [target]`: finds the rate at which a service breaks, and checks that it does no harm beyond it. */
+
 import { Command, Option } from "commander";
-import { DEFAULTS, type LoadChoices } from "../../api/load/load-choices.ts";
+import { DEFAULTS, type LoadChoices, planOf } from "../../api/load/load-choices.ts";
 import { loadTarget } from "../../api/load/load-target.ts";
+import { costOfLoad, fittedChoices } from "../../api/load/remote-choices.ts";
+import { dryRunText } from "../../api/load/traffic-cost.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
 import { partsAt } from "../../api/target/target-parts.ts";
+import { sourceArguments } from "../../api/target/target-source.ts";
 import { durationMs } from "../../cli/options/duration.ts";
 import { addEnvironmentOptions } from "../../cli/options/environment-options.ts";
 import { folderPath, upTo } from "../../cli/options/options.ts";
 import { addShardOptions } from "../../cli/options/shard.ts";
+import { addTrafficOptions, type TrafficOptions, withUsualContract } from "../../cli/options/traffic-options.ts";
 import { writeJobSummary } from "../../cli/output/job-summary.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { interruption } from "../../terminal/interruption.ts";
@@ -20,7 +25,7 @@ import { PACES } from "../report/measurement.ts";
 import { faultsOf, millisecondsOf, mixOf, rateOf, stagesOf, startOf } from "./load-arguments.ts";
 import { printLoad } from "./print-load.ts";
 
-interface Options extends LoadChoices {
+interface Options extends LoadChoices, TrafficOptions {
   readonly duration?: number;
   readonly threshold?: readonly string[];
   readonly fault?: readonly FaultId[];
@@ -88,7 +93,7 @@ export function loadCommand(): Command {
     )
     .option("--no-watch", "do not watch tables and calls, because watching lowers the measured capacity")
     .option("--keep-history", "keep the history of every request, however much disk that takes");
-  return addEnvironmentOptions(addShardOptions(command, "the load"))
+  return addEnvironmentOptions(addShardOptions(addTrafficOptions(command), "the load"))
     .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)
     .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several)
     .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/load")
@@ -108,10 +113,17 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(timeout && { timeoutMs: timeout }),
     ...(lateness && { latenessMs: lateness }),
   };
-  const parts = await partsAt(path);
+  const parts = await partsAt(path, withUsualContract(options));
+  const [{ target, source }] = parts;
+  if (options.dryRun) {
+    process.stdout.write(
+      dryRunText("load", target.remote, costOfLoad(planOf(fittedChoices(choices, target.remote))), json),
+    );
+    return exitCodeOf("pass");
+  }
   const progress = progressOn(process.stderr, PROGRESS_MS);
   const signal = interruption();
-  const report = await loadTarget(parts, path === undefined ? [] : [path], choices, {
+  const report = await loadTarget(parts, source ? sourceArguments(source) : [], choices, {
     signal,
     progress,
     onConcluded: (concluded, directory) => {

@@ -2,8 +2,7 @@
 
 import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
-import type { KindOfColumn } from "./summed-columns.ts";
-import type { RowGroup } from "./sums.ts";
+import type { KindOfColumn, RowGroup } from "./sums.ts";
 
 const NUMBER = /^(smallint|integer|bigint|numeric|real|double)[^[]*$/;
 

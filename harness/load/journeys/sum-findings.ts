@@ -106,7 +106,9 @@ function excuseOf(
   const { level, because } = roles.weightOf(site, { isLost: harm === "lost", isDisturbed, isSuspect });
   if (level === "note") return note(`That is no harm: ${because}`);
   if (level === "question") {
-    const text = `That may be no harm: ${because}. ${ignore}, or else name it in \`tables.count\``;
+    // The other rows of that table are effects, so it must not be ignored.
+    const accept = site.states ? "If so, write `tables.undecided: warn`" : ignore;
+    const text = `That may be no harm: ${because}. ${accept}, or else name ${site.place} in \`tables.count\``;
     return file.tables?.undecided === "warn" ? note(text) : gap(text);
   }
   const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);

@@ -7,8 +7,7 @@ import { type OpenedStores, openStores } from "../../journeys/play/open-stores.t
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { PostgresGroups } from "./postgres-groups.ts";
-import type { KindOfColumn } from "./summed-columns.ts";
-import { addTable, growth, type RowGroup, type Site, type Sums } from "./sums.ts";
+import { addTable, growth, type KindOfColumn, type RowGroup, type Site, type Sums } from "./sums.ts";
 
 /** The mocks keep their responses and objects for this long, so that the memory stays flat. */
 const REMEMBERED_MS = 120_000;

@@ -2,8 +2,7 @@
 import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
 import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
 import type { Journey } from "./journey.ts";
-
-export type KindOfColumn = (place: string, column: string) => "state" | "amount" | undefined;
+import type { KindOfColumn } from "./sums.ts";
 
 export function summedColumns(journeys: readonly Journey[]): KindOfColumn {
   const shown = new Map<string, "state" | "amount">();

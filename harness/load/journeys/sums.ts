@@ -4,7 +4,6 @@ import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import { isListed } from "../../model/run/writes.ts";
-import type { KindOfColumn } from "./summed-columns.ts";
 
 /** By the name of a site. One that is left out is 0. */
 export type Sums = ReadonlyMap<string, number>;
@@ -19,6 +18,8 @@ export interface Site {
   /** Only for rows that may record failed tries: the cells that say so. */
   readonly states?: Row;
 }
+
+export type KindOfColumn = (place: string, column: string) => "state" | "amount" | undefined;
 
 /** Rows with the same states. Each amount of `cells` is their sum. */
 export interface RowGroup {

@@ -23,6 +23,8 @@ export interface EffectSources {
   /** Null: the operation does not call the processor. */
   readonly processorUrl: string | null;
   readonly secrets: readonly string[];
+  /** The effects are in a list, which the generator reads after the traffic. */
+  readonly isListed?: boolean;
   /** How the queries show the operations that have a setup, and the folder of the reports with their windows. */
   readonly setups: { readonly rules: RowRules; readonly directory: string };
 }
@@ -33,6 +35,8 @@ const WINDOWS_AT_ONCE = { least: 4, most: 32 };
 const SLOW_READING_MS = 500;
 
 export class EffectReader {
+  /** The one reading of such a list. */
+  listed: GroundTruthReading | undefined;
   readonly #sources: EffectSources;
   readonly #signal: AbortSignal;
   #canSelect = false;
@@ -95,6 +99,7 @@ export class EffectReader {
       records: null,
       ...(totals && { totals: totals(window) }),
       ...(calls && charges && { account: { calls: calls(window), charges: charges(window) } }),
+      ...(whole.partial && { partial: whole.partial }),
       quiet: true,
       failure: whole.failure,
     });
@@ -140,6 +145,11 @@ export class EffectReader {
   ): Promise<GroundTruthReading> {
     const { file, runId, urls, directory, names, processorUrl } = this.#sources;
     const prefix = runPrefix(runId);
+    const isOurs = (marker: string): boolean => marker.startsWith(prefix) && isWanted(marker);
+    if (this.listed) {
+      const effects = this.listed.effects?.filter(({ operation }) => isOurs(operation)) ?? null;
+      return Promise.resolve({ ...this.listed, effects });
+    }
     const setupRows = new SetupRows({ finished });
     setupRows.rules = this.#sources.setups.rules;
     const selected = orNamedBy(condition, namingValues(finished, setupRows.rules));
@@ -151,7 +161,7 @@ export class EffectReader {
       sqlAt: (url) => sqlAt(url, { directory, names }),
       processor: hasAccount && processorUrl !== null ? { account: () => accountAt(processorUrl) } : null,
       signal: this.#signal,
-      isOurs: (marker) => marker.startsWith(prefix) && isWanted(marker),
+      isOurs,
       isOurKey: () => false,
     }).read();
   }

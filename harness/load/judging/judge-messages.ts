@@ -1,4 +1,5 @@
 /** What the generator and the judge's thread tell each other. */
+import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { Findings } from "./findings.ts";
 
 /** What takes the judge's time. */
@@ -17,7 +18,7 @@ export type ToJudge =
   | { readonly type: "token"; readonly token: string }
   /** The traffic has ended. Ctrl-C sends it again. */
   | ({ readonly type: "ending" } & JudgeEnding)
-  | { readonly type: "finish"; readonly lastMarker: string | null }
+  | { readonly type: "finish"; readonly lastMarker: string | null; readonly listed: GroundTruthReading | undefined }
   /** Close the change streams, and end. */
   | { readonly type: "stop" };
 

@@ -1,6 +1,8 @@
 /** Starts the thread that judges a load, and talks to it. It keeps the latest findings, so it can end without the thread. */
+
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";
+import type { GroundTruthReading } from "../../model/run/event.ts";
 import { knownTokens, listenForTokens } from "../../model/target/tokens.ts";
 import { type Deadline, TIME_IS_OVER } from "../deadline.ts";
 import type { OperationSpan, Traffic } from "../operation-span.ts";
@@ -72,9 +74,9 @@ export class JudgeThread implements AsyncDisposable {
     this.#tell({ type: "ending", ...ending });
   }
 
-  /** Call it after the last `add`. Rejects after a bug. */
-  async finish(lastMarker: string | null, traffic: Traffic): Promise<Findings> {
-    this.#tell({ type: "finish", lastMarker });
+  /** Call it after the last `add`. Rejects after a bug. `listed`: the effects, if the thread does not read them. */
+  async finish(lastMarker: string | null, traffic: Traffic, listed?: GroundTruthReading): Promise<Findings> {
+    this.#tell({ type: "finish", lastMarker, listed });
     const result = await this.#deadline.within("judge", this.#result);
     this.#tell({ type: "stop" });
     if (result === TIME_IS_OVER) return this.progress.cutShort(this.progress.delayAt(this.#deadline), traffic);

@@ -1,7 +1,9 @@
 /** The thread that judges a load. Reading effects and judging take long enough to make the generator late. */
+
 import { cpus, getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
+import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { noteTokenNews } from "../../model/target/tokens.ts";
 import type { FromJudge, ToJudge } from "./judge-messages.ts";
@@ -22,7 +24,7 @@ const tell = (message: FromJudge): void => parentPort?.postMessage(message);
 const stop = new AbortController();
 const judge = new WindowJudge(workerData as JudgeSettings, tell, stop.signal);
 const closed: (readonly [window: number, at: Micros])[] = [];
-const received: { firstMarker?: string; lastMarker?: string | null } = {};
+const received: { firstMarker?: string; lastMarker?: string | null; listed?: GroundTruthReading } = {};
 let wake = new AbortController();
 
 parentPort?.on("message", receive);
@@ -42,7 +44,7 @@ function receive(message: ToJudge): void {
   if (message.type === "closed") return void closed.push([message.window, judge.now()]);
   if (message.type === "token") return void noteTokenNews(message);
   if (message.type === "begin") received.firstMarker = message.firstMarker;
-  else if (message.type === "finish") received.lastMarker = message.lastMarker;
+  else if (message.type === "finish") Object.assign(received, message);
   else if (message.type === "stop") stop.abort();
   else {
     judge.ending = message;
@@ -58,9 +60,9 @@ async function work(): Promise<void> {
   for (let pauseMs = PAUSE_MS.least; ; ) {
     if (received.lastMarker === undefined)
       await (judge.ending === null ? giveWay(pauseMs) : pause(PAUSE_MS.afterTraffic));
-    const { lastMarker } = received;
+    const { lastMarker, listed } = received;
     for (const [window, at] of closed.splice(0)) judge.add(window, at);
-    if (lastMarker !== undefined) return tell({ type: "finished", findings: await judge.finish(lastMarker) });
+    if (lastMarker !== undefined) return tell({ type: "finished", findings: await judge.finish(lastMarker, listed) });
     const from = performance.now();
     await judge.catchUp();
     const reason = judge.reasonToStop;

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { watchWallClock } from "../../environment/machine/wall-clock.ts";
-import type { StageName } from "../../model/run/event.ts";
+import type { GroundTruthReading, StageName } from "../../model/run/event.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import {
   EFFECT_WITHIN_MS,
@@ -130,7 +130,7 @@ export class WindowJudge implements AsyncDisposable {
 
   /** Judges the new windows, and retires the old ones. */
   async catchUp(): Promise<void> {
-    if (!(await this.#follow(false))) return;
+    if (this.#settings.sources.isListed || !(await this.#follow(false))) return;
     const old = this.#windows.beyondBudget.filter(
       ({ closedAt, isFinal }) => this.now() - closedAt > WINDOW_KEPT_MICROS && (isFinal || this.#watch === null),
     );
@@ -168,7 +168,8 @@ export class WindowJudge implements AsyncDisposable {
   }
 
   /** Call it when the service is idle. `lastMarker`: of a plain operation after the load. */
-  async finish(lastMarker: string | null): Promise<Findings> {
+  async finish(lastMarker: string | null, listed?: GroundTruthReading): Promise<Findings> {
+    this.#reader.listed = listed;
     const windows = this.#windows;
     windows.reopenEvidence();
     const { quietMs, doubt } = await this.#judgeUntilQuiet();
@@ -176,6 +177,7 @@ export class WindowJudge implements AsyncDisposable {
     const late = windows.hasRetired ? await this.#reader.duplicatesIn((one) => windows.isRetired(one)) : [];
     const ofLate = typeof late === "string" ? gapOf(unreadable(late)) : retiredFindings(late, this.now() / 1000);
     const ofReading = quietMs === null ? [gapOf(unreadable(this.#failure ?? ""))] : [];
+    if (listed?.partial) ofReading.push(gapOf(listed.partial));
     const findings = this.#withWatch([ofLate, ...ofReading].reduce(together, windows.findings), quietMs);
     this.#tell({ type: "judged", findings, windows: [] });
     this.#turnTo("judging");
@@ -230,6 +232,8 @@ export class WindowJudge implements AsyncDisposable {
       if (failures === FAILURES_MAX)
         return { quietMs: null, doubt: patienceMs > 0 ? "the wait for late calls ended early" : null };
       if (this.readsNothing) return { quietMs: 0, doubt: null };
+      // The generator has already waited until the list was quiet.
+      if (this.#reader.listed && result !== "unreadable") return { quietMs: EFFECT_WITHIN_MS, doubt: null };
       if (result === "changed") changedAt = performance.now();
       const { at = Infinity, isHurried = false } = this.ending ?? {};
       const hasTime = (at - this.now()) / 1000 > 2 * (performance.now() - from + BETWEEN_READINGS_MS) + CONCLUDE_MS;

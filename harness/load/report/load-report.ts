@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { shardStartSchema } from "../../model/run/shard.ts";
+import { spendingSchema } from "../../model/run/spending.ts";
 import { VIOLATION_KINDS } from "../../model/run/violation-kind.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { proofSchema } from "../../report/proof.ts";
@@ -204,6 +205,8 @@ export const loadSchema = z.strictObject({
   watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
   /** What a planted defect would do to this load. Left out after a violation, and by older releases. */
   proof: proofSchema.optional(),
+  /** Only with `--url` or `--rate-limit`. */
+  spent: spendingSchema.optional(),
   /** The worst harm first. */
   violations: z.array(violation),
   thresholds: z.array(

@@ -9,7 +9,7 @@ import { runAutocannon } from "../traffic/autocannon-transport.ts";
 import { directTransport } from "../traffic/transport.ts";
 import { closedSteps } from "./closed-steps.ts";
 import { sleepUntil } from "./open-step.ts";
-import type { PacedLoad } from "./running-load.ts";
+import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 
 /** Enough for three tries with the default timeout. A queue of jobs can take much longer. */
 const BETWEEN_STEPS_MS_MAX = 10_000;
@@ -27,13 +27,17 @@ export async function runClosedLoop(
 ): Promise<void> {
   const { index, count } = load.plan.shard;
   const own = Math.floor(connections / count) + Number(index <= connections % count);
-  const steps = closedSteps(durationMs, load.measured.baseline !== null);
+  // A warm-up could use up the cap.
+  const isCapped = load.remote?.allowance.remote.objectsMax !== undefined;
+  const steps = closedSteps(durationMs, load.measured.baseline !== null).filter(
+    ({ kind }) => !isCapped || kind !== "warm-up",
+  );
   let at = from;
   for (const [position, { kind, durationMs: ms }] of steps.entries()) {
     // Requests of the last step must not take time from this one. Shards cannot wait, since they must stay in step.
     if (count === 1) await Promise.race([load.clients.settled(), sleep(BETWEEN_STEPS_MS_MAX, null, { ref: false })]);
-    await sleepUntil(load, at);
-    if (load.signal.aborted) return;
+    if (!isTrafficOver(load)) await sleepUntil(load, at);
+    if (isTrafficOver(load)) return;
     const run = async (): Promise<void> => {
       await runClosedStep(load, kind, own, ms);
       if (position === steps.length - 1) load.endTraffic();
@@ -58,7 +62,7 @@ async function runClosedStep(
     connections,
     durationMs,
     timeoutMs: plan.timeoutMs,
-    signal,
+    signal: load.remote ? AbortSignal.any([signal, load.remote.over]) : signal,
     afterwards: directTransport(sender, replicas),
     startOperation: (transport) => clients.start(step, transport),
   });

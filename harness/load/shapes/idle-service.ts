@@ -39,7 +39,12 @@ export async function untilIdle(load: PacedLoad, usualMs = Infinity, onDown?: (d
         break;
       }
       const down = `a plain request to replica ${number} got ${describe(outcome)} after ${Math.round(latencyMs)} ms`;
-      if (result === "refused" || endedProcessOf(stage.running) !== null || performance.now() > endAt)
+      if (
+        result === "refused" ||
+        load.remote?.whyStopped ||
+        endedProcessOf(stage.running) !== null ||
+        performance.now() > endAt
+      )
         return { marker: null, latencyMs, down };
       onDown?.(down);
       await sleep(PAUSE_MS);

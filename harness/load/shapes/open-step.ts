@@ -5,7 +5,7 @@ import type { Micros } from "../../model/target/operation.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadStep } from "../report/load-report.ts";
 import { openLoop } from "./open-loop.ts";
-import type { PacedLoad } from "./running-load.ts";
+import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 import { StartClock, tickMsOf } from "./start-clock.ts";
 
 /** Each request in flight is a connection, and a process has a limited number of files and ports. */
@@ -29,9 +29,9 @@ export interface OpenStep {
 
 /** Resolves at the end of the step. Its last operations may still be in flight. */
 export async function runOpenStep(load: PacedLoad, planned: OpenStep): Promise<StepTally> {
-  const { stage, meter, clients, transport, signal, plan } = load;
+  const { stage, meter, clients, transport, plan } = load;
   const step = meter.begin(planned.kind, planned.from, planned.durationMs);
-  const isOver = (): boolean => signal.aborted || (planned.isOver?.() ?? false);
+  const isOver = (): boolean => isTrafficOver(load) || (planned.isOver?.() ?? false);
   let isPause = false;
   function* times(): Generator<Micros> {
     let last = step.from;

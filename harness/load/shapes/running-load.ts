@@ -29,7 +29,7 @@ export interface LoadClients extends Pick<Clients, "start" | "settled" | "finish
 export type RunningLoad = TrafficParts & { readonly clients: Clients } & PacedLoad;
 
 /** What loads of operations and of journeys share. */
-export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter"> {
+export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter" | "remote"> {
   readonly plan: LoadPlan;
   readonly clients: LoadClients;
   readonly measured: Pick<TrafficParts["measured"], "target" | "baseline">;
@@ -61,4 +61,9 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter"> {
   beforeOverload?(): Promise<void>;
   /** The load is to end. */
   readonly signal: AbortSignal;
+}
+
+/** No further operation may start. */
+export function isTrafficOver({ signal, remote }: PacedLoad): boolean {
+  return signal.aborted || remote?.over.aborted === true;
 }

@@ -5,7 +5,7 @@ import { isHeld, latencyLimitOf } from "../thresholds.ts";
 import { IDLE_WITHIN_MS, untilIdle } from "./idle-service.ts";
 import { type OpenStep, runOpenStep } from "./open-step.ts";
 import { highestRate, type Trial } from "./rate-search.ts";
-import type { PacedLoad } from "./running-load.ts";
+import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 
 const TRIAL_MS = { rough: 2_000, fine: 4_000 };
 /** A trial lasts for so many operations, and for so many times the latency of one. */
@@ -31,7 +31,7 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     const durationMs = Math.max(kind === "confirm" ? confirmMs : TRIAL_MS[kind], neededMs);
     const step = await runOpenStep(load, flat(kind === "confirm" ? kind : "search", rate, durationMs));
     await clients.settled();
-    if (signal.aborted) return "unknown";
+    if (isTrafficOver(load)) return "unknown";
     if (isHeld(step.measured(meter.began), plan.thresholds)) return "held";
     return (await untilIdle(load, usualMs)).down === null ? "failed" : "unknown";
   };

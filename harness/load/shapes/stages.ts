@@ -2,14 +2,14 @@
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStage } from "../load-plan.ts";
 import { type OpenStep, runOpenStep } from "./open-step.ts";
-import type { PacedLoad } from "./running-load.ts";
+import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 
 /** A long ramp has longer parts. */
 const PART_MS_MAX = 2_000;
 const PARTS_MAX = 20;
 
 export async function runStages(load: PacedLoad, stages: readonly LoadStage[], from: Micros): Promise<void> {
-  for (const step of stepsOf(stages, from)) if (!load.signal.aborted) await runOpenStep(load, step);
+  for (const step of stepsOf(stages, from)) if (!isTrafficOver(load)) await runOpenStep(load, step);
 }
 
 export function stepsOf(stages: readonly LoadStage[], from: Micros): readonly OpenStep[] {

@@ -19,7 +19,7 @@ import { Turns } from "./turns.ts";
 import { UnresolvedKeys } from "./unresolved-keys.ts";
 
 /** One request and two retries, as in Stripe's libraries. */
-const TRIES = 3;
+export const TRIES = 3;
 /** A late retry or a mismatch follows the success after a time up to this. */
 const LATE_MS_MAX = 1_000;
 /** The mock may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
@@ -50,6 +50,7 @@ export class Clients {
 
   /** Starts one operation. Without a setup or a queue, its first request reaches the transport before this returns. */
   start(step: StepTally, transport: Transport, dueAt?: Micros): void {
+    if (this.#parts.remote?.mayStart() === false) return;
     this.#run(step, transport, dueAt).catch(this.#fail);
   }
 
@@ -129,6 +130,7 @@ export class Clients {
     // Only an operation that is sent twice gets its follow-ups twice. The judge takes any other one as a clean sample.
     if (extra === "duplicate") {
       await Promise.all([first, this.#untilFinal(operation, transport, dueAt), followUps?.race()]);
+      this.#parts.remote?.noteRace(operation.log);
       await followUps?.send(true);
       return;
     }

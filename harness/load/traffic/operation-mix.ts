@@ -84,7 +84,7 @@ export function operationMixOf(
   const isAdded = added.some((name) => weights.get(name));
   const target = isAdded ? withoutQueries(whole) : whole;
   const [first, ...others] = Object.entries(target.file.operations).map(([name, operation]): MixedOperation => {
-    const whyNoMismatch = whyNoMismatchOf(contractOf(target, name), operation);
+    const whyNoMismatch = whyNoMismatchOf(contractOf(target, name), operation, target.remote?.isDirect);
     const changedField = whyNoMismatch === null ? (changeableFields(operation)[0] ?? null) : null;
     const group = sent.find((one) => one.name === name);
     return { name, share: (weights.get(name) ?? 0) / sum, changedField, whyNoMismatch, ...(group && { group }) };

@@ -18,10 +18,16 @@ export function unknownOperation(name: string, names: readonly string[]): Failur
 }
 
 /** Null: the operation can be sent with another payload under its key. */
-export function whyNoMismatchOf(contract: Target["contract"], operation: TargetOperation): string | null {
+export function whyNoMismatchOf(
+  contract: Target["contract"],
+  operation: TargetOperation,
+  isDirect = false,
+): string | null {
   if (contract.fingerprint === "none") return "by the contract, only the key counts and not the payload";
   if (contract.mismatch === "undocumented")
-    return "the contract does not document the response to a mismatch (contract.mismatch)";
+    return `the contract does not document the response to a mismatch (${isDirect ? "--contract" : "contract.mismatch"})`;
   if (changeableFields(operation).length > 0) return null;
+  if (isDirect)
+    return "--outcome names no field that a mismatch could change, such as /amount. Only `idemproof run` finds one";
   return "the target file names no field that a mismatch could change (operations.<name>.outcome)";
 }

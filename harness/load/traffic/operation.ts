@@ -1,4 +1,5 @@
 /** One operation of a load: it sends and records each of its requests, and counts them. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
@@ -12,6 +13,7 @@ import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { StepTally } from "../figures/step-tally.ts";
+import type { KeyLog, RemoteTraffic } from "../remote/remote-traffic.ts";
 import type { AcceptedJobs } from "./accepted-jobs.ts";
 import { completedLine, invokedLine } from "./attempt-lines.ts";
 import { namesOf } from "./markers.ts";
@@ -33,6 +35,8 @@ export interface TrafficParts {
   readonly windows: Windows;
   readonly meter: Meter;
   readonly followUps: FollowUpParts;
+  /** Only with `--url` or `--rate-limit`. */
+  readonly remote?: RemoteTraffic | undefined;
 }
 
 /** What the clients of a load add. */
@@ -44,10 +48,14 @@ export interface OperationParts extends TrafficParts {
 export interface Sent {
   readonly outcome: Outcome;
   readonly result: RequestResult;
+  /** Only if it has waited for the rate limit first. */
+  readonly latencyMs?: number;
 }
 
 /** The time of a commit is known to a millisecond. It must show whether the setup or the operation made it. */
 const AFTER_SETUP_MS = 3;
+
+const NOT_SENT: Sent = { outcome: { kind: "refused", reason: "no request was left" }, result: "aborted" };
 
 export class Operation {
   readonly mixed: MixedOperation;
@@ -61,6 +69,8 @@ export class Operation {
   /** Null: its requests count in no figure. */
   step: StepTally | null;
   hasSucceeded = false;
+  /** Filled only with `remote`. */
+  readonly log: KeyLog = { throttled: 0 };
   readonly #parts: OperationParts;
   readonly #own: OwnRequests | null;
   readonly #messages: PublishedMessages | null = null;
@@ -125,7 +135,9 @@ export class Operation {
 
   /** `dueAt`: its latency counts from then. Default: from when it is sent. */
   async send(transport: Transport, kind: RequestKind, dueAt?: Micros): Promise<Sent> {
-    const { measured, stage, requests, meter, timeoutMs } = this.#parts;
+    const { measured, stage, requests, meter, timeoutMs, remote } = this.#parts;
+    const ticket = remote && this.step === null ? await remote.turn() : remote?.admit();
+    if (ticket === null) return NOT_SENT;
     const { journal, plain } = this.window;
     const { version } = stage.sessions;
     const own = this.#own;
@@ -168,6 +180,7 @@ export class Operation {
     meter.inFlight -= 1;
     const at = stage.now();
     let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
+    remote?.land(outcome, this.log, { ticket, isAlone: this.#sent === 1, isSuccess: result === "success" });
     if (attemptId !== "") {
       const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
       if (held !== undefined) plain?.end(held, at, recorded, result === "success" && this.#sent === 1);
@@ -194,7 +207,7 @@ export class Operation {
     const latency = at - (dueAt ?? from);
     probe?.(result === "success" || result === "conflict", latency);
     this.#count(kind, { outcome, result }, at, latency);
-    return { outcome, result };
+    return ticket ? { outcome, result, latencyMs: latency / 1000 } : { outcome, result };
   }
 
   /** Sends the follow-ups that are due, and follows the jobs of its requests. Then it no longer holds its window. */
@@ -207,7 +220,7 @@ export class Operation {
   }
 
   #count(kind: RequestKind, { outcome, result }: Sent, at: Micros, latency: Micros): void {
-    const { meter } = this.#parts;
+    const { meter, stage } = this.#parts;
     const { name } = this.mixed;
     if (this.step !== null && result !== "aborted") {
       const isError = result === "shed" || result === "failed" || (result === "refused" && kind !== "mismatch");
@@ -217,6 +230,7 @@ export class Operation {
     }
     if (result === "success" && kind !== "mismatch" && !this.hasSucceeded) {
       this.hasSucceeded = true;
+      if (stage.groundTruth.list) stage.groundTruth.expect(this.names.reference);
       if (this.step !== null) meter.countSuccess(name, at);
     }
   }

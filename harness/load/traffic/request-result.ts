@@ -16,7 +16,7 @@ export type RequestResult =
   | "failed"
   /** A final refusal. It is an error unless the request was a mismatch. */
   | "refused"
-  /** The load ended while the request was in flight. */
+  /** The load ended while the request was in flight, or before it could be sent. */
   | "aborted";
 
 /** `isAlone`: no other request has used its key, so a conflict can only mean that the service has too much to do. */

@@ -82,6 +82,7 @@ export class UnresolvedKeys {
       send: async () => {
         if (operation.hasSucceeded || !this.#isRemembered(operation)) return null;
         const { outcome, result } = await operation.send(transport, "patient");
+        if (result === "aborted") return null;
         // The contract lets the service keep this error as the response to the key.
         return result === "failed" && mayStoreErrors(contract) ? null : { outcome, completedAt: now() };
       },

@@ -1,0 +1,25 @@
+/** The flags of `--url` for a load and a bench. */
+import type { Command } from "commander";
+import { type DirectOptions, isDirect } from "../../api/target/direct-options.ts";
+import { addUrlOptions } from "./url-options.ts";
+
+export interface TrafficOptions extends DirectOptions {
+  readonly dryRun?: boolean;
+}
+
+/** These have another default than in a run. */
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  contract: "with --url: the contract that the service must keep (default: neutral, which checks only for harm)",
+  outcome: "with --url: a field that a mismatch may change, such as /amount (default: send no mismatch)",
+};
+
+export function addTrafficOptions(command: Command): Command {
+  for (const option of addUrlOptions(command).options)
+    option.description = DESCRIPTIONS[option.name()] ?? option.description;
+  return command.option("--dry-run", "with --url: send nothing, and say how many requests and objects that would cost");
+}
+
+/** Only a run can name the contract that fits best. Here, promises that the service never made would hide its figures. */
+export function withUsualContract(options: TrafficOptions): DirectOptions {
+  return isDirect(options) ? { contract: "neutral", ...options } : options;
+}

@@ -1,0 +1,123 @@
+/**
+ * The requests of a load or a bench at a service with `--url` or `--rate-limit`. They have a sender of their own, so they
+ * are counted here. The meter has the first requests and the pages of a list, and both share one bound.
+ */
+import { onceFor } from "../../core/once-for.ts";
+import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { Spending } from "../../model/run/spending.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import type { Remote } from "../../model/target/remote.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { idIn, idPointers, listedOf } from "../../runner/remote/created.ts";
+import { type Meter, meterOf } from "../../runner/remote/meter.ts";
+import type { Ticket } from "../../runner/remote/pace.ts";
+import { IDS_MAX } from "../report/spent-words.ts";
+
+/** Without `Retry-After`, the pause doubles until a request is served. A limit of one minute ends within the longest. */
+const PAUSE_MS = { least: 1_000, most: 65_000 };
+
+export class Allowance {
+  /** The service has asked for a longer pause than a measurement can wait. */
+  isBlocked = false;
+  readonly #meter: Meter;
+  readonly #ids = new Set<string>();
+  #idOf: ((outcome: Outcome) => string) | undefined;
+  #writes = 0;
+  #throttled = 0;
+  #pause = { ms: 0, from: 0 };
+
+  constructor(meter: Meter) {
+    this.#meter = meter;
+  }
+
+  get remote(): Remote {
+    return this.#meter.remote;
+  }
+
+  /** Requests that may still be sent. */
+  get left(): number {
+    return this.#meter.writesLeft - this.#writes;
+  }
+
+  /** Counts a request that ignores the rate limit. False: it may not be sent, because only `kept` requests are left. */
+  take(kept = 0): boolean {
+    if (this.left <= kept) return false;
+    this.#writes += 1;
+    return true;
+  }
+
+  /** Waits until the rate limit has room for a request. Null: it may not be sent. */
+  async turn(signal: AbortSignal): Promise<Ticket | null> {
+    if (this.isBlocked || this.left <= 0) return null;
+    // Only the signal ends that wait with an error.
+    const [ticket] = await this.#meter.pace.take(1, signal).catch(() => []);
+    return ticket && !this.isBlocked && this.take() ? ticket : null;
+  }
+
+  /** A 429 holds back all that wait for their turn. */
+  land(outcome: Outcome, ticket?: Ticket): void {
+    const isRefused = isThrottled(outcome);
+    if (ticket) Object.assign(ticket, { endedAt: performance.now(), isRefused });
+    if (isRefused) this.#slowDown(outcome, ticket);
+    else {
+      this.#pause.ms = 0;
+      this.#noteId(outcome);
+    }
+  }
+
+  spent(secrets: readonly string[]): Spending {
+    const { writes, reads, throttled } = this.#meter.counts;
+    for (const { outcome } of this.#meter.writes) if (outcome) this.#noteId(outcome);
+    const ids = [...new Set([...this.#ids, ...listedOf(this.#meter).ids])].filter(Boolean);
+    return {
+      writes: writes + this.#writes,
+      reads,
+      throttled: throttled + this.#throttled,
+      ...(this.remote.isDirect && { created: ids.map((id) => redacted(id, secrets)) }),
+    };
+  }
+
+  #slowDown(outcome: Outcome, ticket: Ticket | undefined): void {
+    this.#throttled += 1;
+    if (ticket && ticket.sentAt > this.#pause.from)
+      this.#pause = { ms: Math.max(PAUSE_MS.least, 2 * this.#pause.ms), from: performance.now() };
+    const ms = Math.max(PAUSE_MS.least, this.#pause.ms, retryAfterMs(outcome, Infinity));
+    if (ms > PAUSE_MS.most) this.isBlocked = true;
+    else this.#meter.pace.pause(ms);
+    if (ticket) this.#meter.pace.slowDown(ticket);
+  }
+
+  #noteId(outcome: Outcome): void {
+    if (!this.remote.isDirect || this.#ids.size >= IDS_MAX) return;
+    const id = this.#idReader(outcome)?.(outcome);
+    if (id) this.#ids.add(id);
+  }
+
+  /** A first request and a later one show where a success has its id. */
+  #idReader(later: Outcome) {
+    if (this.#idOf !== undefined || !isAccepted(later)) return this.#idOf;
+    const first = this.#meter.writes.find(({ outcome }) => outcome !== later && isAccepted(outcome));
+    if (first === undefined) return undefined;
+    const { idAt = idPointers(first, { ...first, outcome: later })[0] } = listedOf(this.#meter);
+    this.#idOf = (outcome) => (idAt === undefined ? "" : idIn({ ...first, outcome }, idAt));
+    return this.#idOf;
+  }
+}
+
+const allowances = onceFor((meter: Meter) => new Allowance(meter));
+
+/** Undefined without `--url` and `--rate-limit`. */
+export function allowanceOf(target: Pick<Target, "remote">): Allowance | undefined {
+  const meter = target.remote?.isDirect || target.remote?.rate ? meterOf(target) : undefined;
+  return meter && allowances(meter);
+}
+
+export function isThrottled(outcome: Outcome): boolean {
+  return outcome.kind === "responded" && meantStatus(outcome) === 429;
+}
+
+function isAccepted(outcome: Outcome | undefined): boolean {
+  return outcome?.kind === "responded" && outcome.status < 400;
+}

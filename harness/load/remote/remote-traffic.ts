@@ -1,0 +1,109 @@
+/** Keeps the traffic of a load within its allowance, and says what a rate limit or the cap has done to it. */
+import { counted } from "../../core/counted.ts";
+import { type Outcome, type Responded, sameBody } from "../../model/target/operation.ts";
+import type { Ticket } from "../../runner/remote/pace.ts";
+import type { LoadPlan } from "../load-plan.ts";
+import { type Allowance, isThrottled } from "./allowance.ts";
+
+/** This part of the allowance is kept for the plain request and the retries after the traffic. */
+export const KEPT = { share: 1 / 8, least: 3, most: 30 };
+
+/** What the requests with one key have got so far. */
+export interface KeyLog {
+  throttled: number;
+  success?: Responded;
+}
+
+interface Landing {
+  readonly ticket: Ticket | undefined;
+  /** No other request has used its key, so its 429 cannot mean a duplicate in flight. */
+  readonly isAlone: boolean;
+  readonly isSuccess: boolean;
+}
+
+export class RemoteTraffic {
+  /** Each replay had the bytes of its first response. Undefined: there was no replay. */
+  areReplaysVerbatim: boolean | undefined;
+  readonly allowance: Allowance;
+  readonly #end = new AbortController();
+  readonly #kept: number;
+  readonly #signal: AbortSignal;
+  #throttled = 0;
+  #hasMetLimit = false;
+  #hasRaced = false;
+
+  constructor(allowance: Allowance, signal: AbortSignal) {
+    this.allowance = allowance;
+    this.#signal = signal;
+    this.#kept = Math.min(KEPT.most, Math.max(KEPT.least, Math.floor(KEPT.share * allowance.left)));
+  }
+
+  /** Aborted when no further operation may start. */
+  get over(): AbortSignal {
+    return this.#end.signal;
+  }
+
+  /** A new operation needs room for its duplicate. */
+  mayStart(): boolean {
+    if (this.allowance.left < this.#kept + 2 || this.allowance.isBlocked) this.#end.abort();
+    return !this.over.aborted;
+  }
+
+  /** For a request of the traffic. Null: it may not be sent. */
+  admit(): null | undefined {
+    return this.allowance.take(this.#kept) ? undefined : null;
+  }
+
+  /** For a request before or after the traffic, which keeps to the rate limit. Null: it may not be sent. */
+  turn(): Promise<Ticket | null> {
+    return this.allowance.turn(this.#signal);
+  }
+
+  land(outcome: Outcome, log: KeyLog, { ticket, isAlone, isSuccess }: Landing): void {
+    if (isSuccess && outcome.kind === "responded") {
+      if (log.success && this.areReplaysVerbatim !== false)
+        this.areReplaysVerbatim = sameBody(log.success.body, outcome.body);
+      log.success ??= outcome;
+    }
+    this.allowance.land(outcome, ticket);
+    if (ticket !== undefined || !isThrottled(outcome)) return;
+    this.#throttled += 1;
+    log.throttled += 1;
+    this.#hasMetLimit ||= isAlone;
+  }
+
+  /** A request and its duplicate have ended. */
+  noteRace({ throttled }: KeyLog): void {
+    this.#hasRaced ||= throttled === 0 || (throttled === 1 && !this.#hasMetLimit);
+  }
+
+  /** Why no request could follow the traffic, or null. */
+  get whyStopped(): string | null {
+    if (this.allowance.isBlocked)
+      return "the service responds with 429 for over a minute, so the load has ended: wait until its limit is renewed";
+    return this.allowance.left > 0 ? null : "no request was left to see the service recover: raise --max-objects";
+  }
+
+  gaps({ mix, thresholds, changeLimits }: LoadPlan): readonly string[] {
+    const hasLimits = thresholds.length + changeLimits.length > 0;
+    return [
+      mix.duplicates > 0 &&
+        !this.#hasRaced &&
+        "no request and its duplicate were served together: lower --rate, or raise --mix duplicates= or --max-objects",
+      this.#isCapped && hasLimits && "the thresholds saw only a part of the load: raise --max-objects",
+    ].filter((one) => one !== false);
+  }
+
+  get notes(): readonly string[] {
+    const throttled = `${counted(this.#throttled, "request")} of the traffic got 429`;
+    return [
+      this.#isCapped && "the traffic ended early, at its bound of objects: --max-objects allows more",
+      this.#hasMetLimit && `the load went beyond the rate limit: ${throttled}. They count as shed, and are no harm`,
+      !this.#hasMetLimit && this.allowance.remote.rate !== undefined && "the rate limit refused no new operation",
+    ].filter((one) => one !== false);
+  }
+
+  get #isCapped(): boolean {
+    return this.over.aborted && !this.allowance.isBlocked;
+  }
+}
