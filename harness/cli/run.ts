@@ -9,6 +9,7 @@ import { partsAt, type TargetParts } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
+import { isVerbose } from "../terminal/verbose.ts";
 import { keepUntilStopped } from "./keep.ts";
 import { budgetOf } from "./options/budget.ts";
 import { upToMs } from "./options/duration.ts";
@@ -102,4 +103,5 @@ export async function runAndPrint(
       inspect: ({ judgement, directory }, copies) => keepUntilStopped(judgement, copies, directory, signal),
     }),
   }).finally(progress.end);
+  if (isVerbose()) process.stderr.write(progress.times.text());
 }

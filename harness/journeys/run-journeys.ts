@@ -18,6 +18,7 @@ import { KeyChecks } from "./trials/keys/key-checks.ts";
 import { unchosenInWords } from "./trials/phases.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
 import { orBareRecord } from "./trials/schedule/bare-record.ts";
+import { cellCountOf } from "./trials/schedule/cell-count.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
 import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
 import { JourneyRun } from "./trials/schedule/journey-run.ts";
@@ -81,9 +82,15 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       else {
         // The snapshot tells the number of routes before the recording does.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
-        await journey.begin(isWanted, (routes) => further.growFor(routes));
+        const tiers = new Tiers(journey, isQuick);
+        stage.trialWatch?.countWith?.(() => cellCountOf(journey));
+        await journey.begin(
+          isWanted,
+          (routes) => further.growFor(routes),
+          (routes) => tiers.open(routes),
+        );
         if (chosen?.routes) journey.lostRoutes = [];
-        await new Tiers(journey, isQuick).playAll();
+        await tiers.playAll();
       }
       isDone = !chosen?.isSurvey;
     } finally {

@@ -1,8 +1,18 @@
+/** The cells of a scorecard. */
+export interface CellCount {
+  readonly done: number;
+  readonly left: number;
+}
+
 /** Receives the progress of a run, to show it to the user. */
 export interface Progress {
   /** `withinMs`: the longest time that it can take, if that is known. */
   step(text: string, withinMs?: number): void;
   scenario(number: number, of: number, title: string): void;
+  /** For a journey, in place of `scenario`. */
+  cells?(count: CellCount, text: string): void;
+  /** The time from now on counts for this phase of the run. */
+  phase?(title: string): void;
   /** Called often while the run waits. The text says for what, and how far that is. */
   waiting?(text: string): void;
   /** Called often during a long computation. `share`: how much of it is done, from 0 to 1. */

@@ -18,6 +18,7 @@ import { untilRefundsAreDue } from "./record-calls.ts";
 import { Spent } from "./remote/meter.ts";
 import { RACE, spendingRankOf, withinAllowance } from "./remote/within-cap.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
+import { progressOf } from "./scenario-progress.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage, TrialWatch } from "./stage.ts";
 import { overhear } from "./trace/overheard.ts";
@@ -101,13 +102,14 @@ async function runWaiting(
       const isSkipped = "skip" in planned && !(scenario.usesWork && on.running.workers?.patterns === null);
       const plan = budget.signal.aborted && !isSkipped ? budget.skip : planned;
       const number = scenarios.length - waiting.size;
-      if (Array.isArray(plan)) progress.scenario(number, scenarios.length, scenario.title);
+      const { begin, ...teller } = progressOf(scenario, number, scenarios.length, progress);
+      if (Array.isArray(plan)) begin();
       let hasEndedEarly = false;
       const ofGroups = watch?.groupsOf?.(on, scenario.id);
       const trialWatch: TrialWatch | undefined = ofGroups && {
         ...ofGroups,
         bails: watch?.bail !== undefined,
-        tell: (text) => progress.scenario(number, scenarios.length, `${scenario.title}: ${text}`),
+        ...teller,
         endEarly: () => {
           hasEndedEarly = true;
         },

@@ -12,6 +12,7 @@ import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
 import { RequestHabits } from "./interleavings/request-habits.ts";
+import type { CellCount } from "./progress.ts";
 import { meterOf } from "./remote/meter.ts";
 import { RuleWatch } from "./rules/rule-watch.ts";
 import { CallerSessions } from "./sending/caller-sessions.ts";
@@ -50,7 +51,10 @@ export interface Stage extends StageParts {
 export interface TrialWatch {
   /** The first failure ends the run. */
   readonly bails: boolean;
-  tell(progress: string): void;
+  /** `phase`: the time from now on counts for it. */
+  tell(progress: string, phase?: string): void;
+  /** Each later line of progress has this count. */
+  countWith?(count: () => CellCount): void;
   /** The harm that the judge finds in this record. `other`: no second effect that is new, or the record was not judged. */
   harmIn(group: RelatedGroup): "none" | "twice" | "other";
   /** The second effect in this record is certain. On a checkpoint, so is any other failure. */

@@ -1,11 +1,15 @@
 /** Progress on stderr: one bar on a terminal. A log gets a few lines, or with `--verbose` one for each step. Failures stay. */
+
+import { counted } from "../core/counted.ts";
 import { escaped } from "../core/escaped.ts";
-import type { Progress } from "../runner/progress.ts";
+import type { CellCount, Progress } from "../runner/progress.ts";
 import { isDumb } from "./color.ts";
+import { PhaseTimes } from "./phase-times.ts";
 import { isVerbose } from "./verbose.ts";
 
 type Stream = { readonly isTTY?: boolean; readonly columns: number; write(text: string): unknown };
-type ShownProgress = Required<Progress> & { end(): void };
+type ShownProgress = Omit<Required<Progress>, "phase"> & { end(): void };
+type TimedProgress = ShownProgress & Required<Progress> & { readonly times: PhaseTimes };
 /** What is going on. The text of a wait changes with the time. */
 type Line = () => string;
 
@@ -20,10 +24,11 @@ const LONG_STEP_MS = 10_000;
 const PARTS = 5;
 
 /** `everyMs`: a log is never silent for longer. */
-export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): ShownProgress {
-  if (stream.isTTY && !isDumb()) return barOn(stream);
+export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): TimedProgress {
+  const times = new PhaseTimes();
   const print = (text: string): void => void stream.write(`${escaped(text)}\n`);
-  return heartbeat(print, everyMs, isVerbose());
+  const shown = stream.isTTY && !isDumb() ? barOn(stream) : heartbeat(print, everyMs, isVerbose());
+  return { ...shown, times, phase: (title) => times.begin(title) };
 }
 
 function barOn(stream: Stream): ShownProgress {
@@ -43,6 +48,7 @@ function barOn(stream: Stream): ShownProgress {
   return {
     step: (text, withinMs) => show(countdown(text, withinMs), withinMs !== undefined),
     scenario: (number, of, title) => show(() => `${barOf((number - 1) / of)} ${number}/${of} ${title}`),
+    cells: (count, text) => show(() => `${barOf(shareOf(count))} ${cellsText(count)}: ${text}`),
     waiting: (text) => {
       if (text !== drawn) show(() => text);
     },
@@ -84,6 +90,11 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
       note(() => `[${number}/${of}] ${title}`, part > lastPart);
       lastPart = Math.max(lastPart, part);
     },
+    cells: (count, text) => {
+      const part = Math.floor(shareOf(count) * PARTS);
+      note(() => `[${cellsText(count)}] ${text}`, part !== lastPart);
+      lastPart = part;
+    },
     waiting: (text) => {
       const isDue = waitedFor === undefined || Date.now() - toldAt >= LONG_STEP_MS;
       if (text === waitedFor || !isDue) return;
@@ -108,6 +119,14 @@ function countdown(text: string, withinMs = 0): Line {
     const seconds = Math.ceil((endsAt - Date.now()) / 1000);
     return seconds > 0 ? `${text}: at most ${seconds} s left` : text;
   };
+}
+
+function shareOf({ done, left }: CellCount): number {
+  return done / (done + left);
+}
+
+function cellsText({ done, left }: CellCount): string {
+  return `${counted(done, "cell")} done, ${left} left`;
 }
 
 function barOf(share: number): string {

@@ -98,6 +98,7 @@ async function runOnce(
     await emptyOf(options.directory, RUN_FILES);
     await makeLogs(join(options.directory, "logs"));
   }
+  options.progress.phase?.("start");
   const secrets = secretsOf(target.file, serversIn(options.backends ?? {}).flatMap(urlOf));
   const environments = taken ?? (await openEnvironments(target, scenarios, secrets, options));
   const judged: Judgement[] = [];
@@ -182,6 +183,7 @@ async function record(
   const playing: Stages = [untilCrash(first), ...stages.slice(1).map(untilCrash)];
   for (let work = () => (options.play ?? runAll)(playing, scenarios, size, options.progress); ; ) {
     await recordToTheEnd(stages, work, clockSetMs, options);
+    options.progress.phase?.("judging and reports");
     options.progress.step("judging");
     await journal.written();
     const judgement = await judgedFile(path, invariants, options.progress);

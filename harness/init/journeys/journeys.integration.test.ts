@@ -92,7 +92,7 @@ require("node:http").createServer(({ method }, response) => {
     { directory },
   );
   expect(code, stderr).toBe(0);
-  expect(stderr).toContain("Journey: 1 request recorded");
+  expect(stderr).toContain("1 request recorded");
   expect(stdout).toContain("what a repeat does on 1 route");
   expect(await readFile(join(directory, "target.yaml"), "utf8")).not.toContain("postgres");
 });

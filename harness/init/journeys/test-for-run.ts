@@ -51,8 +51,9 @@ export async function provedForRun(
     const started = await StartedService.open(target, { directory, backends, firstStart, signal, progress });
     handOver.started = started;
     return await look(started.running, signal, async () => {
+      progress.phase("recording");
       progress.step(`recording ${journey[0]}`);
-      const requests = await started.record(...journey);
+      const requests = await started.record(...journey).finally(() => progress.phase("start"));
       hasPassed = true;
       return requests;
     }).finally(progress.end);

@@ -194,7 +194,7 @@ export class CleanPlays implements PlaySetting {
 
   /** The end of the last play and its jobs becomes the checkpoint of a story. */
   async keepAs(story: string): Promise<Checkpoint> {
-    await this.target.jobs.untilDone();
+    await this.target.drain(this.quietMs);
     await this.target.settle(this.quietMs, POLL_MS_MAX);
     const checkpoint = await this.target.checkpoint();
     this.checkpoints.set(story, checkpoint);
@@ -203,8 +203,7 @@ export class CleanPlays implements PlaySetting {
 
   async lookBeforeJobs(play: Play): Promise<void> {
     // A queue may have no rows, and a state before its jobs would then equal one that has lost them.
-    const isDone = await this.target.jobs.untilDone();
-    await this.target.settle(this.quietMs);
+    const isDone = await this.target.drain(this.quietMs);
     const changes = await play.look();
     if (isDone && this.target.gate.job.worker === undefined) play.end.beforeJobs = changes;
   }
@@ -218,8 +217,7 @@ export class CleanPlays implements PlaySetting {
       options,
     );
     this.lastControl = play;
-    await this.target.jobs.untilDone();
-    await this.target.settle(this.quietMs);
+    await this.target.drain(this.quietMs);
     let isEqual = false;
     const isOver = async (): Promise<boolean> => {
       const isSettled = this.target.isSettled(this.quietMs + LATE_MS, POLL_MS_MAX);

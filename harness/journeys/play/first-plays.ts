@@ -7,6 +7,7 @@ import { type HeardPoint, sequenceTrial } from "../trials/plans/route-plans.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
+import { beforeJob, lastLateStepOf, longestPauseMs } from "./pauses.ts";
 import type { FixedRequest, Play } from "./play.ts";
 import { isSamePoint } from "./point-names.ts";
 import { POLL_MS_MAX, QUIET_MS } from "./restorable-target.ts";
@@ -68,7 +69,11 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   if (!plays.isEqual(second.play.end.changes, changes))
     return differs(plays, "another one", second.play.end.changes, changes);
   target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
-  const pauseMs = Math.max(first.pauseMs, second.pauseMs);
+  const pauseMs = Math.max(pauseMsOf(first, second), pauseMsOf(second, first));
+  const lastLateStep = lastLateStepOf(first.timeline, second.timeline);
+  if (lastLateStep !== undefined) target.lastLateSteps.set(main.name, lastLateStep);
+  const firstNames = new Set(first.timeline.map(({ name }) => name));
+  target.polls.heartbeats.noteWork(second.timeline.flatMap(({ name }) => (firstNames.has(name) ? name : [])));
   plays.quietMs = pauseMs === 0 ? QUIET_MS : MARGIN.times * pauseMs + MARGIN.ms;
   const beforeJobs = first.play.end.beforeJobs ?? second.play.end.beforeJobs;
   if (beforeJobs && first.isPolled) first.play.end.beforeJobs = beforeJobs;
@@ -99,7 +104,7 @@ async function playUntil(
   const play = await plays.begin(sequenceTrial("clean", sequence), { skipsIds });
   for (const member of sequence) await play.send([member], 0);
   await plays.lookBeforeJobs(play);
-  const atOnce = play.end.changes;
+  const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
   let [seen, heardCount, unheardMs] = [atOnce, gate.heard.length, 0];
   const isOver = async (): Promise<boolean> => {
     const isSettled = target.isSettled(QUIET_MS);
@@ -114,10 +119,20 @@ async function playUntil(
     await target.settle(QUIET_MS, POLL_MS_MAX);
     await play.look();
   }
+  // The handler had not ended at the first look. A trial that ended in that state would have lost its work.
+  if (beforeJob(gate.timeline).some((one, at) => at >= earlySteps && !one.isHousekeeping)) delete play.end.beforeJobs;
   const isPolled = gate.job.worker !== undefined;
+  return { play, atOnce, isPolled, unheardMs, timeline: [...gate.timeline], points: [...gate.heard] };
+}
+
+type FirstPlay = Awaited<ReturnType<typeof playUntil>>;
+
+function pauseMsOf({ timeline, isPolled, unheardMs }: FirstPlay, other: FirstPlay): number {
+  const heardMs = longestPauseMs(timeline, other.timeline);
   // The gate waits for the short pauses of a job by itself.
-  const pauseMs = isPolled && gate.longestPauseMs < SHORT_PAUSE_MS ? 0 : Math.max(gate.longestPauseMs, unheardMs);
-  return { play, atOnce, isPolled, pauseMs, points: [...gate.heard] };
+  return isPolled && heardMs < SHORT_PAUSE_MS
+    ? longestPauseMs(beforeJob(timeline), other.timeline)
+    : Math.max(heardMs, unheardMs);
 }
 
 /** Before the varying values are known: the same rows and cells are written, with the same words. */

@@ -14,14 +14,18 @@ import { type HeldSession, rowsIn, type StepResult } from "../../store-proxy/hel
 import { type Decision, type Passing, type Position, StatementWatch } from "../../store-proxy/statement-watch.ts";
 import { namesQueue } from "../../stores/list.ts";
 import type { HeardPoint } from "../trials/plans/route-plans.ts";
+import { noteStatement, pollNameOf } from "./housekeeping.ts";
 import { JobPace, type Process } from "./job-pace.ts";
 import { OpenWrites } from "./open-writes.ts";
+import { FOUND_JOB, kindOf, type TimedStep } from "./pauses.ts";
 import { isSamePoint, outlineOf } from "./point-names.ts";
-import { type Polls, tablesOf } from "./polls.ts";
+import { ANY_KEY, type Polls, tablesOf } from "./polls.ts";
 import { Sweeps } from "./sweeps.ts";
 
 /** A statement or a transaction that is silent for this long is stuck. */
 const STUCK_MS = 2_000;
+/** On a busy machine, a handler that goes on after its response may be silent for this long. */
+const EXPECTED_MS = 600;
 /** Limit for a poll that waits until the job of another process has ended. */
 const TURN_MS = 500;
 /** Ends the name of a command with which a worker keeps the books of its queue. */
@@ -44,13 +48,16 @@ interface Flight {
   /** Undefined: it is a poll. */
   readonly statement: Numbered | undefined;
   readonly outline: Numbered | undefined;
+  readonly timed: TimedStep | undefined;
 }
 
 export class Gate implements Disposable {
   /** What the service did since `reset`, without its polls. */
   heard: HeardPoint[] = [];
-  /** Since `reset`: the longest pause that a step of late work has ended. */
-  longestPauseMs = 0;
+  /** Since `reset`: each step, with the silence before it. */
+  timeline: TimedStep[] = [];
+  /** The names of steps that should follow the responses so far. */
+  readonly expected = new Set<string>();
   readonly job = new JobPace();
   /** No request has come yet. */
   isUnasked = false;
@@ -126,7 +133,9 @@ export class Gate implements Disposable {
     for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
     const open = [...this.#flights.keys(), ...(this.#held.size > 0 ? [] : this.#locking)];
     const leastMs = open.some((one) => !this.#held.has(one)) ? STUCK_MS : this.job.quietMs;
-    return this.silentMs >= Math.max(quietMs, leastMs);
+    const isUnfinished =
+      this.#held.size === 0 && [...this.expected].some((name) => this.timeline.every((one) => one.name !== name));
+    return this.silentMs >= Math.max(quietMs, leastMs, isUnfinished ? EXPECTED_MS : 0);
   }
 
   touch(): void {
@@ -137,7 +146,8 @@ export class Gate implements Disposable {
     this.heard = [];
     this.#claims.clear();
     this.outage = undefined;
-    this.longestPauseMs = 0;
+    this.timeline = [];
+    this.expected.clear();
     this.job.worker = undefined;
     this.#counts.clear();
     this.#polls.disturb();
@@ -190,7 +200,8 @@ export class Gate implements Disposable {
     }
     // The late writes of two duplicates can look like a poll. A trial must still reach that statement.
     const isAwaited = !statement.namesKeys && this.#trap?.at.statement?.name === passing.name;
-    const isPoll = this.#polls.has(pollNameOf(passing));
+    const pollName = pollNameOf(passing);
+    const isPoll = this.#polls.has(pollName) || this.#polls.heartbeats.isDue(pollName, process);
     const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
     const turnEnd = performance.now() + TURN_MS;
@@ -208,6 +219,7 @@ export class Gate implements Disposable {
       session,
       process,
       isOfQueue ? name + OF_QUEUE : name,
+      { name: pollName, kind: kindOf(statement) },
       outlineOf(passing, this.#writes.tablesOf(session)),
     );
   }
@@ -225,17 +237,28 @@ export class Gate implements Disposable {
     const name = pollNameOf(passing);
     const written = placeWrittenBy(passing, result);
     if (this.#requests > 0 || this.#held.size > 0) this.#polls.disturb();
-    this.#polls.note(name, statement, { ...flight, result: result.result, isUnasked: this.isUnasked && !written });
+    const isHousekeeping = noteStatement(this.#polls, name, statement, {
+      ...flight,
+      result: result.result,
+      mayHaveWritten: written !== undefined,
+      isUnasked: this.isUnasked,
+      mayBeAsked: this.#requests > 0 && typeof flight.process === "number",
+      isInJob: this.job.worker === flight.process,
+      hasWaitingWorkers: this.hasQueue,
+    });
     if (this.#requests === 0 && rowsIn(result.result) === 0) this.#polls.noteFruitless(name, statement);
     this.sweeps.note(name, statement, { ...flight, isUnasked: this.#requests === 0 || this.#polls.has(name) });
-    if (!this.#polls.isIdle(name, result.result) || this.#writes.has(session)) {
-      if (!flight.statement && rowsIn(result.result) !== 0) this.job.worker = flight.process;
+    if (isHousekeeping && !this.#writes.has(session)) this.#takeBack(flight, statement.namesKeys);
+    else {
+      if (!flight.statement && rowsIn(result.result) !== 0) this.#noteJob(flight.process);
       this.#noteStep(flight, name);
       const point = this.#writes.pointOf(passing, flight.statement?.name ?? name, written);
       if (statement.locks && session.isInTransaction) this.#locking.add(session);
-      if (written && !this.isUnasked) this.#polls.disturb();
+      if (written && !this.isUnasked) this.#polls.noteWrite();
+      if (written && statement.namesKeys) this.#polls.noteQueues(false, flight.at);
       // A restarted worker has a new heartbeat, which is no known poll. The jobs of its queue have their own wait.
-      if (point?.commits && !flight.statement?.name.endsWith(OF_QUEUE)) this.#polls.wrote(point.commits);
+      if (point?.commits && !flight.statement?.name.endsWith(OF_QUEUE))
+        this.#polls.wrote(statement.namesKeys ? [ANY_KEY] : point.commits);
       if (point) this.#hear(flight, point);
     }
     if (!session.isInTransaction) this.#locking.delete(session);
@@ -261,21 +284,46 @@ export class Gate implements Disposable {
       this.touch();
       return "fail";
     }
-    const action = await this.#begin(call, call.worker ?? call.replica ?? 0, siteOf(call));
+    const site = siteOf(call);
+    const action = await this.#begin(call, call.worker ?? call.replica ?? 0, site, { name: site, kind: site });
     if (action !== "decline" && action !== "throttle") return action === "go" ? "go" : "fail";
     faults.force(call, { do: action === "decline" ? action : "throttle-before" });
     return "go";
   }
 
-  #begin(source: HeldSession | SeenCall, process: Process, name?: string, outline?: string): Promise<Action> {
+  #begin(
+    source: HeldSession | SeenCall,
+    process: Process,
+    name?: string,
+    step?: Omit<TimedStep, "afterMs">,
+    outline?: string,
+  ): Promise<Action> {
     const statement = this.#numbered(name);
-    if (statement) {
-      if (this.#requests === 0) this.longestPauseMs = Math.max(this.longestPauseMs, this.silentMs);
+    const timed = step && {
+      ...step,
+      isOfWorker: typeof process === "string",
+      afterMs: this.#requests === 0 ? this.silentMs : 0,
+    };
+    if (timed) {
+      this.timeline.push(timed);
       this.touch();
     }
-    const flight = { process, at: performance.now(), statement, outline: this.#numbered(outline) };
+    const flight = { process, at: performance.now(), statement, outline: this.#numbered(outline), timed };
     this.#flights.set(source, flight);
     return this.#pass(source, flight, false);
+  }
+
+  #noteJob(process: Process): void {
+    this.job.worker = process;
+    this.timeline.push(FOUND_JOB);
+    if (!this.isUnasked) this.#polls.heartbeats.noteCause();
+  }
+
+  /** Only its result has shown that it is housekeeping. A command of Redis shares its name with those of the work. */
+  #takeBack({ statement, timed }: Flight, isCommand = false): void {
+    if (timed) timed.isHousekeeping = true;
+    if (isCommand && statement && this.#counts.get(statement.name) === statement.nth)
+      this.#counts.set(statement.name, statement.nth - 1);
   }
 
   #numbered(name: string | undefined): Numbered | undefined {
@@ -330,8 +378,4 @@ export class Gate implements Disposable {
       at: { ...point.at, statement, ...(outline && { outline }), nth: alike.length + 1, ...(isLate && { isLate }) },
     });
   }
-}
-
-function pollNameOf({ name, step: { statement } }: Passing): string {
-  return statement.namesKeys ? statement.text : name;
 }

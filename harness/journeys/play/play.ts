@@ -146,6 +146,10 @@ export class Play {
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     this.setting.tools.stage.signal.throwIfAborted();
     const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted) : []));
+    for (const { member, reading } of read) {
+      const step = target.lastLateSteps.get(member);
+      if (step !== undefined && reading === "success") target.gate.expected.add(step);
+    }
     this.isHanging = performance.now() - from >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
     this.outcomes.push(...outcomes);
     this.end.responses = [...this.end.responses, ...read];

@@ -14,7 +14,7 @@ function heard(...times: readonly (number | "request")[]): Polls {
 }
 
 test("a statement is a poll only if it comes again without a request", () => {
-  expect([heard(0, 500).size, heard(0, "request", 500).size, heard(0, 2).size]).toEqual([1, 0, 0]);
+  expect([heard(0, 500).size, heard(0, "request", 500).size, heard(0, 40, 80).size]).toEqual([1, 0, 0]);
 });
 
 test("a poll is due after a write to its table, and one late poll does not change its period", () => {

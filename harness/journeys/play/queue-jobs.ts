@@ -16,6 +16,12 @@ export function jobsIn({ states }: Checkpoint): JobState | undefined {
   return JOB_STATES.find((one) => states.some(({ jobs }) => jobs === one));
 }
 
+export function hasNearJob({ states }: Checkpoint): boolean {
+  const isNear = ({ jobs, nextJobAtMs = 0 }: StoreState): boolean =>
+    jobs === "due" || (jobs === "delayed" && nextJobAtMs < Date.now() + NEAR_MS);
+  return states.some(isNear);
+}
+
 export class QueueJobs {
   readonly #checkpoint: () => Promise<Checkpoint>;
   #isKnown = false;
@@ -31,16 +37,17 @@ export class QueueJobs {
     this.#isKnown ||= jobsIn(checkpoint) !== undefined;
   }
 
+  get isKnown(): boolean {
+    return this.#isKnown;
+  }
+
   async areOpen(): Promise<boolean> {
     return (await this.#state()) !== "none";
   }
 
   /** A job is due now or in a moment. One that waits for hours, as a nightly job does, is not. */
   async areNear(): Promise<boolean> {
-    if (!this.#isKnown) return false;
-    const isNear = ({ jobs, nextJobAtMs = 0 }: StoreState): boolean =>
-      jobs === "due" || (jobs === "delayed" && nextJobAtMs < Date.now() + NEAR_MS);
-    return (await this.#checkpoint()).states.some(isNear);
+    return this.#isKnown && hasNearJob(await this.#checkpoint());
   }
 
   /** Resolves to false if a job is still due. After a fault it may be stalled, so the wait is short. */

@@ -16,7 +16,7 @@ import { maskedChanges } from "./masked-changes.ts";
 import { Noise } from "./noise.ts";
 import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
-import { QueueJobs } from "./queue-jobs.ts";
+import { hasNearJob, jobsIn, QueueJobs } from "./queue-jobs.ts";
 import { StartWrites } from "./start-writes.ts";
 import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
 import { StrayWrites } from "./stray-writes.ts";
@@ -64,6 +64,8 @@ export class RestorableTarget implements AsyncDisposable {
   lastPlayed = "";
   /** The times that requests name. They stay as they are. */
   readonly namedTimes = new Set<number>();
+  /** By the name of a request whose handler goes on after its response: the last step of that handler. */
+  readonly lastLateSteps = new Map<string, string>();
   readonly rights: UserRights;
   readonly first: Checkpoint;
   readonly #deadlines: Deadlines;
@@ -141,8 +143,10 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   async checkpoint(): Promise<Checkpoint> {
+    const from = performance.now();
     const checkpoint = { atMs: Date.now(), states: await settleAll(this.#opened.stores.map((store) => store.read())) };
     this.jobs.note(checkpoint);
+    this.polls.noteQueues(jobsIn(checkpoint) !== undefined && !hasNearJob(checkpoint), from);
     return checkpoint;
   }
 
@@ -231,6 +235,14 @@ export class RestorableTarget implements AsyncDisposable {
   async settle(quietMs: number, pollMsMax = 0): Promise<void> {
     await this.untilUp();
     await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax));
+  }
+
+  /** Waits for the handlers, which may add a job after their response, and then for the queues. False: a job is still due. */
+  async drain(quietMs: number, isAfterFault = false): Promise<boolean> {
+    if (this.jobs.isKnown) await this.settle(quietMs);
+    const isDone = await this.jobs.untilDone(isAfterFault);
+    await this.settle(quietMs);
+    return isDone;
   }
 
   isSettled(quietMs: number, pollMsMax = 0): boolean {

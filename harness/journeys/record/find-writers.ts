@@ -9,9 +9,13 @@ import { CleanPlays } from "../play/clean-plays.ts";
 import { playFirst, type Recording } from "../play/first-plays.ts";
 import type { RestorableTarget, RestoreOptions } from "../play/restorable-target.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
+import { PAUSES_MS } from "./record-test.ts";
 
 /** A clean play waits this much longer than the recording took, but not for ever. */
 const LATE_MS = { more: 600, most: 30_000 };
+
+/** Requests that follow each other in a recording. */
+export type Stretch = readonly JourneyRequest[];
 
 export interface Writer {
   readonly request: JourneyRequest;
@@ -22,17 +26,37 @@ export interface Writer {
   readonly isRefused?: boolean;
 }
 
-/** In the order of the journey. Of the requests that take one way, the first stands for all. */
+/**
+ * Cuts a recording before each request that had written when it responded. A change is the work of its own stretch, so the
+ * stretches can be played in any order. Each request of a suite has its own rows, and so its own stretch.
+ */
+export function stretchesOf(target: RestorableTarget, all: readonly JourneyRequest[]): readonly Stretch[] {
+  const stretches: JourneyRequest[][] = [];
+  for (const one of all) {
+    const hasWritten = one.changes.length > 0 && !target.isEqual(target.changes(one.before, one.responded), []);
+    const isLeader = one.routeInSuite !== undefined || (hasWritten && one.request.method !== "GET");
+    if (isLeader || stretches.length === 0) stretches.push([]);
+    stretches.at(-1)?.push(one);
+  }
+  return stretches;
+}
+
+/**
+ * In the order of the journey. Of the requests that take one way, the first stands for all. The search goes back beyond
+ * the `stretch` only while a change has no cause.
+ */
 export async function findWriters(
   tools: TrialTools,
   target: RestorableTarget,
   requests: readonly JourneyRequest[],
   isWanted: (request: JourneyRequest) => boolean,
+  stretch: Stretch = requests,
 ): Promise<readonly Writer[]> {
   const found: Writer[] = [];
   /** The last change that no request has made again so far, and the requests during which such changes came. */
   let open: { readonly end: Checkpoint; readonly suspects: Writer[] } | undefined;
   for (const [index, request] of [...requests.entries()].reverse()) {
+    if (!open && !stretch.includes(request)) continue;
     const { before, after, changes, shape, answer } = request;
     const hasLateChange = !target.isEqual(target.changes(before, after), changes);
     if (hasLateChange) open ??= { end: after, suspects: [] };
@@ -81,4 +105,11 @@ export async function playWriter(
   const isRefused = [shifted, first].every((one) => one.result !== "equal" && one.isRefused);
   const writer: Writer = { request, plays, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
   return { writer, first };
+}
+
+/** How long after its response a handler may still write, as far as the recording shows. */
+export function latestWorkMs(target: RestorableTarget, all: readonly JourneyRequest[]): number {
+  const isUnchanged = (from: Checkpoint, to: Checkpoint): boolean => target.isEqual(target.changes(from, to), []);
+  if (all.every(({ responded, after }) => isUnchanged(responded, after))) return 0;
+  return all.every(({ settled, after }) => isUnchanged(settled, after)) ? PAUSES_MS.short : PAUSES_MS.long;
 }

@@ -66,6 +66,8 @@ export interface Exchanged {
   readonly reads: readonly string[];
   /** Those that it or its work has called. */
   readonly dependencies: readonly string[];
+  /** The places that the gate has heard its job write. */
+  readonly ofJobs?: readonly string[];
   /** Only for a request of a suite, which has the rows of its own test. No other request comes before or after it. */
   readonly routeInSuite?: string;
 }
@@ -89,7 +91,7 @@ export async function recordTest(
   name: string,
   journey: JourneyFile,
   pauses: Pauses,
-  tell = stage.trialWatch?.tell,
+  tell = (text: string) => stage.trialWatch?.tell(text),
 ): Promise<RecordedTest> {
   const { running, signal, secrets } = stage;
   const [service] = running.urls;
@@ -115,7 +117,7 @@ export async function recordTest(
   {
     using _ = tellingCount(
       () => exchanges.length,
-      (count) => tell?.(`recording ${name}: ${count}`),
+      (count) => tell(`recording ${name}: ${count}`),
     );
     await until(isOver, ENDLESS_TIMES * timeoutMs, QUIET_MS);
   }
@@ -211,9 +213,12 @@ export function withCheckpoints(
     const route = `${request.method} ${withoutIds(request.path)} ${way}`;
     // The method only says where a pause is worth its time. Work that follows a GET is found without one.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
-    if (mayWork) await target.jobs.untilDone();
-    if (mayWork) await target.settle(prompt.has(route) ? QUIET_MS : pauseMs, POLL_MS_MAX);
-    if (mayWork) gate.job.noteEnd();
+    if (mayWork) {
+      const quietMs = prompt.has(route) ? QUIET_MS : pauseMs;
+      if (target.jobs.isKnown) await target.drain(quietMs);
+      await target.settle(quietMs, POLL_MS_MAX);
+      gate.job.noteEnd();
+    }
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
     const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));

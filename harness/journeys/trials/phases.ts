@@ -7,9 +7,9 @@
  * 1. plans/route-plans.ts makes a plan for each of these points, such as "the call fails".
  * 2. own-trials.ts hands each plan to `run.try`, and `play/` does the rest.
  *
- * This file lists the phases, the likeliest first. They form tiers. schedule/ gives each route one phase before any route
- * gets the next, and cures a route that no longer plays clean before the next tier. requests/ makes changed copies of a
- * request, keys/ checks the promises of a contract, and life/ tests how a key ends.
+ * This file lists the phases, the likeliest first. They form tiers. After the opening, schedule/ gives each route one phase
+ * before any route gets the next, and cures a route that no longer plays clean before the next tier.
+ * requests/ makes changed copies of a request, keys/ checks the promises of a contract, and life/ tests how a key ends.
  * To add a kind of trial, write a `Phase` and list it here.
  */
 
@@ -52,7 +52,8 @@ interface Tier {
   readonly phases: readonly ListedPhase[];
 }
 
-const DUPLICATES: readonly ListedPhase[] = [
+/** A route gets these right after its clean plays. */
+export const OPENING: readonly ListedPhase[] = [
   {
     title: "repeats",
     situation: "retry",
@@ -77,6 +78,10 @@ const DUPLICATES: readonly ListedPhase[] = [
     isBasic: true,
     needsFirstEnvironment: true,
   },
+];
+
+const DUPLICATES: readonly ListedPhase[] = [
+  ...OPENING,
   {
     title: "late repeats",
     situation: "retry",

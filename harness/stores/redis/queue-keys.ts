@@ -25,7 +25,7 @@ const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
 /** Redis removes such a key with its last job. Celery's workers also hold the jobs that are to run later. */
 const DUE_JOBS = /(^|[:_])unacked$|^rq:wip:|^asynq:.*:(pending|active)$/;
-const DELAYED_JOBS = /^rq:scheduled:|^(retry|schedule)$|^asynq:.*:(retry|scheduled)$/;
+const DELAYED_JOBS = /^rq:scheduled:|^(retry|schedule)$|^asynq:.*:(retry|scheduled|groups)$/;
 
 /** Bull and BullMQ take any prefix, so their queues are known by what the keys of one server have shown so far. */
 export class QueueKeys {
@@ -84,6 +84,12 @@ export function namesQueue(keys: readonly string[]): boolean {
   const [known, ofBull] = [new QueueKeys(), new Set(keys.filter((key) => BULL_OWN.test(key)))];
   const isBullScript = ofBull.size > 1 && keys.some((key) => BULL_SCRIPT_KEY.test(key));
   return isBullScript || keys.some((key) => known.kindOf(key, "") !== null);
+}
+
+/** The command names neither a job nor any data of the service. */
+export function keepsBooksOfQueue(keys: readonly string[]): boolean {
+  const known = new QueueKeys();
+  return keys.length > 0 && keys.every((key) => known.kindOf(key, "hash") === "bookkeeping");
 }
 
 function queueShownBy(key: string, fields: readonly string[], has: (key: string) => boolean): string | undefined {

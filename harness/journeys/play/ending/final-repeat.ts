@@ -16,8 +16,7 @@ export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean
   const usual = plays.differences(twice.trial.end.changes, once.trial.end.changes).map(siteOfDifference);
   const response = await play.repeat(member);
   if (response !== undefined && response.status !== TOO_MANY_REQUESTS) play.end.repeat = response;
-  await target.jobs.untilDone();
-  await target.settle(quietMs);
+  await target.drain(quietMs);
   const after = await play.look();
   // The job of the trial may have ended meanwhile.
   const { sent } = play.record();

@@ -13,8 +13,7 @@ export async function settledReview({ play, review }: Ending, leastMs = 0): Prom
   const { target, quietMs } = play.setting;
   const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;
   const from = performance.now();
-  await target.jobs.untilDone(play.end.isInJob || play.trial.plan.kind === "fault");
-  await target.settle(quietMs);
+  await target.drain(quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
   const isOver = async (): Promise<boolean> => {
     if (!target.isSettled(quietMs)) return false;
     const isSettled = performance.now() - from >= leastMs && target.isSettled(quietMs, pollMs);

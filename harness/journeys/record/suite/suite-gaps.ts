@@ -5,7 +5,7 @@ import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import type { RestorableTarget } from "../../play/restorable-target.ts";
-import { findWriters, type Writer } from "../find-writers.ts";
+import { findWriters, type Stretch, type Writer } from "../find-writers.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import type { RecordedTest } from "../record-test.ts";
 
@@ -19,11 +19,13 @@ export class SuiteGaps {
   readonly reached: readonly string[];
   readonly #gaps: RouteGap[];
   readonly #notes: readonly string[];
-  #isFirst = true;
+  /** The requests of the first recording. */
+  readonly #first: readonly JourneyRequest[];
 
   constructor({ gaps, notes }: NonNullable<RecordedTest["suite"]>, all: readonly JourneyRequest[]) {
     this.#gaps = [...gaps];
     this.#notes = notes;
+    this.#first = all;
     this.reached = [...gaps, ...all].map(({ route }) => route.split(" ", 2).join(" "));
   }
 
@@ -33,18 +35,18 @@ export class SuiteGaps {
     target: RestorableTarget,
     all: readonly JourneyRequest[],
     isWanted: (request: JourneyRequest) => boolean,
+    stretch: Stretch,
   ): Promise<readonly Writer[]> {
     const writers: Writer[] = [];
-    for (const [request] of grouped(all, ({ shape }) => shape).values())
+    for (const request of stretch.filter((one) => all.find(({ shape }) => shape === one.shape) === one))
       for (const writer of await findWriters(tools, target, [request], isWanted)) {
         // The owner's answer decides what such a route means for the run.
         if (writer.problem === undefined || request.answer === "untested" || request.answer === "once")
           writers.push(writer);
         // At a later recording, the route has its own record, which says what it lacks.
-        else if (this.#isFirst)
+        else if (all === this.#first)
           this.#gaps.push({ route: request.route, reason: redacted(writer.problem, tools.stage.secrets) });
       }
-    this.#isFirst = false;
     return writers;
   }
 

@@ -14,6 +14,10 @@ export class Agenda {
   /** Left out: all kinds of trials. */
   readonly choice: ScenarioChoice | undefined;
 
+  /** Each route of the first recording has had its clean plays. */
+  isSurveyed = false;
+  /** The slow routes now get the rest of their first repeats and races. */
+  isCatchingUp = false;
   /** The tier that the first environment has reached, from 0. */
   tier = 0;
   /** The routes that neither a restart nor a new recording has cured. */
@@ -28,7 +32,7 @@ export class Agenda {
   }
 
   isDue(route: string): boolean {
-    return this.tier > 0 || !this.slow.has(route);
+    return this.tier > 0 || this.isCatchingUp || !this.slow.has(route);
   }
 
   get doneCount(): number {

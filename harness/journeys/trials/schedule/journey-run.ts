@@ -12,7 +12,7 @@ import type { Checkpoint } from "../../play/checkpoint.ts";
 import { CleanPlays } from "../../play/clean-plays.ts";
 import type { RestorableTarget } from "../../play/restorable-target.ts";
 import { RouteRun } from "../../play/route-run.ts";
-import { findWriters, type Writer } from "../../record/find-writers.ts";
+import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } from "../../record/find-writers.ts";
 import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
@@ -27,8 +27,10 @@ import { NOT_BEGUN } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
 import { lostRoutesOf } from "./lost-routes.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
+import { Survey } from "./survey.ts";
 
 const HEALERS_MAX = 4;
+const LOOK_EVERY_MS = 20;
 
 type Choice = (request: JourneyRequest) => boolean;
 
@@ -47,8 +49,8 @@ export class JourneyRun {
   gaps: SuiteGaps | undefined;
   /** The recorded routes that seem to write, until their clean plays have ended. A run that ends before still lists them. */
   #waiting: readonly JourneyRoute[] = [];
-  /** The routes of the first recording are known. */
-  #isSurveyed = false;
+  /** Of the first recording. */
+  #survey: Survey | undefined;
   #start: Checkpoint | undefined;
   /** From the first recording. */
   #roles: JourneyRoles | undefined;
@@ -74,8 +76,15 @@ export class JourneyRun {
     return this.#routesAmong(await this.#recordRequests(), isWanted);
   }
 
-  /** The first recording of a run with trials. `onRecorded` gets the number of routes that seem to write. */
-  async begin(isWanted: Choice, onRecorded: (routes: number) => void): Promise<void> {
+  /**
+   * The first recording of a run with trials. `onRecorded` gets the number of routes that seem to write. `onClean` gets
+   * each route right after its clean plays, with the routes before it.
+   */
+  async begin(
+    isWanted: Choice,
+    onRecorded: (routes: number) => void,
+    onClean?: (routes: readonly JourneyRoute[]) => Promise<void>,
+  ): Promise<void> {
     const all = await this.#recordRequests();
     const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
     const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
@@ -86,8 +95,23 @@ export class JourneyRun {
         return this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
       }),
     );
-    await this.#routesAmong(all, isWanted);
+    this.#roles = await rolesIn(this.tools, this.target, all);
+    // Late work of those experiments must not land in the first clean play.
+    await this.target.settle(latestWorkMs(this.target, all));
+    const survey = new Survey(stretchesOf(this.target, all));
+    this.#survey = survey;
+    const names: string[] = [];
+    for (const stretch of survey.stretches) {
+      await survey.play(stretch, Object.keys(this.file.saved ?? {}).length > 0, (one) =>
+        this.#routesAmong(all, isWanted, one),
+      );
+      this.#sortRoutes(all);
+      names.push(...stretch.map(({ name }) => name));
+      await onClean?.(names.flatMap((name) => this.routes.get(name) ?? []));
+    }
     this.#waiting = [];
+    this.compareRepeats();
+    this.agenda.isSurveyed = true;
     const playing = [...all.filter((one) => !isWanted(one)), ...this.listed.map(({ request }) => request)];
     const keyed = all.filter(({ key, request, response }) => key && response.status < 300 && request.method !== "GET");
     for (const { route } of keyed)
@@ -107,8 +131,14 @@ export class JourneyRun {
 
   /** Call it before the trials of new routes. */
   compareRepeats(): void {
-    compareWithSnapshot(this.routes.values(), this.file, this.tools.stage.target.updatesSnapshots);
-    this.#isSurveyed = true;
+    const whole = [...this.routes.values()].filter(({ request }) => !this.#survey?.hasOpenLine(request));
+    compareWithSnapshot(whole, this.file, this.tools.stage.target.updatesSnapshots);
+  }
+
+  #sortRoutes(all: readonly JourneyRequest[]): void {
+    const sorted = all.flatMap(({ name }) => this.routes.get(name) ?? []);
+    this.routes.clear();
+    for (const route of sorted) this.routes.set(route.run.name, route);
   }
 
   /** The next recording waits longer for late work. False: that changes nothing. */
@@ -123,16 +153,22 @@ export class JourneyRun {
     const { signal } = this.tools.stage;
     this.#pauses = first.#pauses;
     const all = await this.#recordRequests();
-    await until(() => first.#isSurveyed || signal.aborted, Infinity);
+    const untilFirst = (isReady: () => boolean) => until(() => isReady() || signal.aborted, Infinity, LOOK_EVERY_MS);
+    await untilFirst(() => first.#survey !== undefined);
     // Only now, so that a slow start of this environment cannot hide a place from the first one.
     this.target.noise = first.target.noise;
     this.#roles = first.#roles;
-    const routes = await this.#routesAmong(all, ({ name, shape }) => {
+    const isWanted: Choice = ({ name, shape }) => {
       const { request, run } = first.routes.get(name) ?? {};
       const isTestedThere = request?.shape === shape && run !== undefined && !run.facts.notTested;
       return isTestedThere && !(isQuick && run.writesOnlyRecords);
-    });
-    return routes.filter(({ run: { name, facts } }) => {
+    };
+    for (const stretch of new Survey(stretchesOf(this.target, all)).stretches) {
+      await untilFirst(() => stretch.every(({ name }) => !first.#survey?.isOpen(name)));
+      await this.#routesAmong(all, isWanted, stretch);
+    }
+    await untilFirst(() => first.agenda.isSurveyed);
+    return [...this.routes.values()].filter(({ run: { name, facts } }) => {
       const theirs = first.routes.get(name)?.run.facts;
       const isSame = !facts.notTested && facts.repeat?.effect === theirs?.repeat?.effect && !theirs?.notTested;
       // The judge will read these trials with the facts of the first environment.
@@ -142,24 +178,39 @@ export class JourneyRun {
 
   async #recordRequests(): Promise<readonly JourneyRequest[]> {
     const { stage } = this.tools;
-    if (!this.#adopted) stage.trialWatch?.tell(`recording ${this.name}`);
+    if (!this.#adopted) stage.trialWatch?.tell(`recording ${this.name}`, "recording");
     const recorded = this.#adopted ?? (await this.#recordTest());
     this.#adopted = undefined;
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const all = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
-    stage.trialWatch?.tell(`${counted(all.length, "request")} recorded. Clean plays show which of them write`);
+    stage.trialWatch?.tell(
+      `${counted(all.length, "request")} recorded. Clean plays show which of them write`,
+      "clean plays",
+    );
     return all;
   }
 
-  async #routesAmong(all: readonly JourneyRequest[], isWanted: Choice): Promise<readonly JourneyRoute[]> {
+  async #routesAmong(
+    all: readonly JourneyRequest[],
+    isWanted: Choice,
+    stretch: Stretch = all,
+  ): Promise<readonly JourneyRoute[]> {
     const routes: JourneyRoute[] = [];
+    const shown = this.#waiting.find(({ request }) => stretch.includes(request));
+    if (shown) this.tools.stage.trialWatch?.tell(`clean plays: ${shown.run.name}`, "clean plays");
     const writers = await (this.gaps
-      ? this.gaps.cleanWriters(this.tools, this.target, all, isWanted)
-      : findWriters(this.tools, this.target, all, isWanted));
+      ? this.gaps.cleanWriters(this.tools, this.target, all, isWanted, stretch)
+      : findWriters(this.tools, this.target, all, isWanted, stretch));
     this.#roles ??= await rolesIn(this.tools, this.target, all);
-    for (const writer of writers) routes.push(await this.routeOf(writer, all));
+    for (const writer of writers) {
+      const { request } = writer;
+      // The search of a later stretch has come back to this request, and has seen more of its work.
+      if (stretch.includes(request) && this.routes.get(request.name)?.request === request) continue;
+      if (!stretch.includes(request)) this.agenda.doneOn(request.name).clear();
+      routes.push(await this.routeOf(writer, all));
+    }
     return routes;
   }
 

@@ -69,6 +69,7 @@ export class PhaseRunner {
     this.#unawaited = undefined;
     // A restart before each play ends all timers.
     if (route === undefined || route.run.facts.notTested || route.run.plays.restoring.restarts) return;
+    route.run.plays.tools.stage.trialWatch?.tell("waiting for late writes", "late writes");
     await awaitLateWrites(route.run);
     await this.#traceLateWrites(route);
   }
@@ -93,7 +94,7 @@ export class PhaseRunner {
       run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
     else if (!this.#gets(phase, route)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
     else {
-      run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
+      run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
       const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
       if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);
       if (phase.awaitsLateWrites) this.#unawaited = route;
@@ -104,7 +105,8 @@ export class PhaseRunner {
 
   /** A route that has had a restart would need another one after the others. */
   #turnMsOf({ restarts }: ListedPhase, { run }: JourneyRoute): number {
-    const keepsTurn = restarts || this.#routes.length === 1 || run.plays.restartCount > 0;
+    const isAlone = this.#routes.length === 1 && this.#agenda.isSurveyed;
+    const keepsTurn = restarts || isAlone || run.plays.restartCount > 0;
     return keepsTurn || this.#agenda.slow.has(run.name) ? Infinity : TURN_MS;
   }
 

@@ -2,10 +2,11 @@
 
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { phasesUpTo, TIERS } from "../phases.ts";
+import { OPENING, phasesUpTo, TIERS } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { curedByRestarts } from "./restart-cure.ts";
+import { mostUrgentFirst } from "./route-order.ts";
 
 /** Limit for the new recordings of one tier. Each further one must have helped a route. */
 const RECORDINGS_MAX = 5;
@@ -21,15 +22,23 @@ export class Tiers {
     this.#isQuick = isQuick;
   }
 
+  /** Gives these routes their repeat and their first races, if they lack them. */
+  open(routes: readonly JourneyRoute[]): Promise<void> {
+    return this.#play(routes, OPENING);
+  }
+
   async playAll(): Promise<void> {
     const { agenda, routes } = this.#journey;
+    agenda.isCatchingUp = true;
+    await this.open(this.#byUrgency.filter(({ run }) => run.findings.failureCount === 0));
+    agenda.isCatchingUp = false;
     for (const tier of TIERS.keys()) {
       agenda.tier = tier;
       const isLast = tier === TIERS.length - 1;
       const renewed = this.#renewed.filter((one) => routes.get(one.run.name) === one);
       // What has expired once will expire again, so those routes do not wait. But a kill may end the sessions of all.
       if (!isLast) for (const route of renewed) await this.#play([route]);
-      const all = [...new Set([...renewed, ...routes.values()])];
+      const all = [...new Set([...renewed, ...this.#byUrgency])];
       // A slow route that has failed has its verdict, so it waits for those that have none.
       const decided = all.filter(({ run }) => !isLast && agenda.slow.has(run.name) && run.findings.failureCount > 0);
       const open = all.filter((one) => !decided.includes(one));
@@ -41,12 +50,18 @@ export class Tiers {
     }
   }
 
-  #play(routes: readonly JourneyRoute[]): Promise<void> {
+  get #byUrgency(): readonly JourneyRoute[] {
+    const routes = [...this.#journey.routes.values()];
+    const requests = routes.map(({ request }) => request);
+    return mostUrgentFirst(routes, ({ request }) => [request], requests);
+  }
+
+  #play(routes: readonly JourneyRoute[], phases = phasesUpTo(this.#journey.agenda.tier)): Promise<void> {
     const journey = this.#journey;
     journey.compareRepeats();
     for (const { run } of routes)
       if (run.plays.restoring.restarts && run.plays.hasSlowRestarts) journey.agenda.slow.add(run.name);
-    return new PhaseRunner(journey, routes, this.#isQuick).run(phasesUpTo(journey.agenda.tier));
+    return new PhaseRunner(journey, routes, this.#isQuick).run(phases);
   }
 
   /** Each route has its trials while the memory of the service suits it. Those that restart anyway come last. */

@@ -1,0 +1,17 @@
+/** How far a journey is, in cells of its scorecard. */
+import { grouped } from "../../../core/grouped.ts";
+import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
+import type { CellCount } from "../../../runner/progress.ts";
+import { PHASES } from "../phases.ts";
+import type { JourneyRun } from "./journey-run.ts";
+
+/** A cell is done when each request of its route has had all phases of its column. */
+export function cellCountOf({ listed, agenda }: JourneyRun): CellCount {
+  const tested = listed.filter(({ run }) => run.facts.answer !== "untested" && !agenda.incurable.has(run.name));
+  const rows = [...grouped(tested, ({ request }) => request.route).values()];
+  const left = rows.flatMap((row) => {
+    const open = PHASES.filter(({ title }) => row.some(({ run }) => !agenda.doneOn(run.name).has(title)));
+    return [...new Set(open.map(({ situation }) => situation))];
+  }).length;
+  return { done: rows.length * SITUATION_IDS.length - left, left };
+}
