@@ -11,7 +11,7 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
-import { RUN_MARKS } from "../core/own-files.ts";
+import { RUN_MARKS } from "../core/run-marks.ts";
 import { removedAtEnd } from "./removed-at-end.ts";
 
 const CLAIM_FILE = RUN_MARKS.claim;

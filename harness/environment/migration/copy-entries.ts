@@ -2,7 +2,7 @@
 
 import { lstatSync, readdirSync, utimesSync } from "node:fs";
 import { orElse } from "../../core/or-else.ts";
-import { isBareRunFolder } from "../../core/own-files.ts";
+import { isBareRunFolder } from "../own-files.ts";
 
 export interface CopyEntry {
   readonly kind: "folder" | "file" | "link";

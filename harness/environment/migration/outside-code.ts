@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../../core/own-files.ts";
 import { templatesOf } from "../../model/target/target-start.ts";
+import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from "../sandbox/paths.ts";
 import type { TargetStart } from "../start/target-command.ts";
 

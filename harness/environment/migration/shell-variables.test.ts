@@ -14,6 +14,8 @@ test.each<[string, boolean, Record<string, string>]>([
   ["TICKET_NUMBER", false, { "used.jar": "\0", "A.java": "class A {}" }],
   ["TICKET_NUMBER", true, { "used.jar": "\0" }],
   ["TOOL_SCHEMA", true, { "package/index.js": "env.TOOL_SCHEMA" }],
+  ["FOO", true, { "package/index.js": "use(env.FOO)" }],
+  ["FOO", false, { "package/index.js": "use(env.FOOTER)" }],
   ["PGOPTIONS", true, {}],
 ])("a change of %s renews the migration: %s, with %j", async (name, isRead, texts) => {
   const root = await temporaryFiles(texts);

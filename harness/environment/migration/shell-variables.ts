@@ -90,11 +90,19 @@ function namedInTrees(names: readonly string[], trees: readonly string[]): strin
       if (path.endsWith(".jar")) return names[0];
       if (/\.(map|d\.ts)$/.test(path)) continue;
       const bytes = bytesOf(path);
-      const found = names.find((name) => bytes.includes(name));
+      const found = names.find((name) => hasName(bytes, name));
       if (found !== undefined) return found;
     }
   }
   return undefined;
+}
+
+/** A short name occurs by chance inside other words. A compiler may join its texts, so a longer name counts anywhere. */
+function hasName(bytes: Buffer, name: string): boolean {
+  if (!bytes.includes(name)) return false;
+  return (
+    !/^[a-z\d]{1,5}$/i.test(name) || new RegExp(`[\\0"'\`.$\{]${name}[\\0"'\`\\s,;:)}]`).test(bytes.toString("latin1"))
+  );
 }
 
 function bytesOf(path: string): Buffer {

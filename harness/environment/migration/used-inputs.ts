@@ -13,7 +13,7 @@ import { digestOfInputs } from "./inputs.ts";
 import { filesIn, isByproduct, pathsNamedIn, stampOfTree, treeAround } from "./outside-code.ts";
 import { digestOfTree, withoutRoot } from "./portable-inputs.ts";
 import type { CopyUse } from "./saved-state.ts";
-import { type VariableDigests } from "./shell-variables.ts";
+import type { VariableDigests } from "./shell-variables.ts";
 
 /** All paths are those of the originals. */
 export interface UsedInputs {

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync, utimesSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../../core/own-files.ts";
 import type { Target } from "../../model/target/target.ts";
+import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin, withParents } from "../sandbox/paths.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
-import { optionalAddresses } from "../project/settings/optional-features.ts";
+import { emptyAddresses, optionalAddresses } from "../project/settings/optional-features.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
 import type { Service } from "../start/service.ts";
@@ -46,7 +46,7 @@ function providersOf({ project, variables, plain }: Service, reads: readonly Rea
   const needed = all.filter(
     (one) => (all.length <= PROVIDERS_MAX && !optional.includes(one)) || named.includes(one.value),
   );
-  return { needed, optional: all.filter((one) => !needed.includes(one)) };
+  return { needed, optional: [...all.filter((one) => !needed.includes(one)), ...emptyAddresses(all, reads, [])] };
 }
 
 function isNeedless(variable: Variable, reads: readonly Read[]): boolean {

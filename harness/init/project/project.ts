@@ -12,7 +12,7 @@ import { sqlMigration, sqlSeed } from "./databases/sql-files.ts";
 import { processesOf } from "./processes.ts";
 import { type Assignment, envAssignments } from "./settings/env-files.ts";
 import { isHarmless, upperName } from "./settings/env-values.ts";
-import { optionalAddresses, optionalKeys } from "./settings/optional-features.ts";
+import { emptyAddresses, optionalAddresses, optionalKeys } from "./settings/optional-features.ts";
 import { withEmptyOutsideKeys } from "./settings/outside-keys.ts";
 import { readVariables } from "./settings/read-variables.ts";
 import { hasStripeKey, type Variable, variablesFor } from "./settings/variables.ts";
@@ -130,6 +130,7 @@ export function startOf(
   const addresses = optionalAddresses(all, reads, assignments, files);
   const optional = [
     ...addresses,
+    ...emptyAddresses(withValues(stack.env, all), reads, assignments),
     ...optionalKeys(
       all.filter((one) => !addresses.includes(one)),
       assignments,

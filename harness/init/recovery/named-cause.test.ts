@@ -61,7 +61,7 @@ test("a crash gets no second start for the variables that only warnings name", a
 });
 
 test("a test that fails without a refusal gets each unset address alone and then all, but no key or switch", async () => {
-  const tried = await starts(failedTest(201), `${OPTIONAL}\nif (process.env.MAIL_URL) mail();`, "FAST=true");
+  const tried = await starts(failedTest(201), `${OPTIONAL}\nmail(process.env.MAIL_URL ?? "");`, "FAST=true");
   expect(tried.map((env) => Object.keys(env).join())).toEqual(["", "HOOK_URL", "MAIL_URL", "HOOK_URL,MAIL_URL"]);
 });
 

@@ -5,7 +5,8 @@
 
 import { type Dirent, existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
-import { isRunFolder, RUN_MARKS } from "../../core/own-files.ts";
+import { RUN_MARKS } from "../../core/run-marks.ts";
+import { isRunFolder } from "../../environment/own-files.ts";
 
 /** Programs and tools keep their own files there. */
 const FOREIGN =

@@ -9,12 +9,13 @@ import type { Assignment } from "./env-files.ts";
 import { NO_HOST } from "./env-values.ts";
 import { partyOf } from "./outside-keys.ts";
 import type { Read } from "./read-variables.ts";
-import { isProviderKey, type Variable } from "./variables.ts";
+import { isProviderKey, type Variable, variablesFor } from "./variables.ts";
 
 /** The lines after a test for a missing value say whether the service can do without it. */
 const LINES_AFTER = 2;
 const DEMANDS =
   /\b(throw|raise|panic|exit|abort|Fatal\w*|Errorf|errors\.New|status\(5\d\d)\b|required|missing|must be/i;
+const MOCK = /\$\{dependency\.(?!stripe\b)/;
 const ADDRESS_NAME = /(UR[LI]|ENDPOINT|HOST(NAME)?|SERVERS?|BASE|DSN)$/i;
 
 /** The addresses among `variables` that have no value in the project, and that its code can do without. */
@@ -25,13 +26,23 @@ export function optionalAddresses(
   files: ProjectFiles,
 ): readonly Variable[] {
   return variables.filter(({ name, value }) => {
-    const isMocked = /\$\{dependency\.(?!stripe\b)/.test(value) || value.includes(NO_HOST);
+    const isMocked = MOCK.test(value) || value.includes(NO_HOST);
     const { fallback } = reads.find((one) => one.name === name) ?? {};
     const hasValue = fallback || process.env[name] || assignments.some((one) => one.name === name && one.value !== "");
     if (!isMocked || !ADDRESS_NAME.test(name) || hasValue) return false;
     const tests = testsOf(name, files);
     return (fallback !== undefined || tests.length > 0) && !tests.includes("demands");
   });
+}
+
+/** Mocks for the addresses whose default or sample is empty. `variablesFor` has left them out of `known`. */
+export function emptyAddresses(known: readonly Variable[], reads: readonly Read[], assignments: readonly Assignment[]) {
+  const filled = [...known, ...reads.filter(({ fallback }) => fallback), ...assignments.filter(({ value }) => value)];
+  const empty = [...reads, ...assignments].filter(
+    ({ name }) => ADDRESS_NAME.test(name) && !filled.some((one) => one.name === name),
+  );
+  const demanded = empty.map(({ name }) => ({ name, fallback: undefined }));
+  return variablesFor(demanded, [], { libraries: "" }, false).filter(({ value }) => MOCK.test(value));
 }
 
 /** The made-up keys among `variables` for providers that have no mock there, and that the code can do without. */

@@ -1,10 +1,8 @@
 /** Recognises what Idemproof writes into a project by its contents. A user's file or folder may have the same name. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { orElse } from "./or-else.ts";
-
-/** The files by which a run claims its report directory, marks its logs, and records. */
-export const RUN_MARKS = { claim: "writing", logs: ".idemproof", history: "history.ndjson" };
+import { orElse } from "../core/or-else.ts";
+import { RUN_MARKS } from "../core/run-marks.ts";
 
 const CLAIM_LINE = /^\d+ \S+ \d{4}-\S+Z [\da-f-]{36}$/m;
 const OF_RUNS = /\/\.idemproof\/(runs|failures|keep|again)$/;
