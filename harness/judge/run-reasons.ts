@@ -44,7 +44,7 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   }
   if (scenarios.some(({ hasSeveralIds }) => hasSeveralIds) && !isAsked)
     reasons.push(
-      `a request and its duplicate got different values of \`id\`, so the service may have executed both. Only its database shows that: ${flag ?? "add `effects` to a target file"}`,
+      `a request and its duplicate got different ids, so the service may have executed both. Only its database shows that: ${flag ?? "add `effects` to a target file"}`,
     );
   return reasons;
 }

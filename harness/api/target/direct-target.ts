@@ -4,6 +4,7 @@ import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";
+import { isFormText } from "../../detect/given-request.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { foundSecret } from "../../target-file/mistake.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
@@ -17,7 +18,12 @@ export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<
   const { origin, sample } = curlRequest([/^curl(\.exe)?\s/.test(text) ? text : `curl ${text}`]);
   const { header = [] } = options;
   const replaced = header.map((line) => headerOf(line)[0].toLowerCase());
-  const pasted = Object.entries(sample.headers).filter(([name]) => !replaced.includes(name));
+  // The run sets this type by itself, and a replay would ask for it as a secret of the user.
+  const usualType = isFormText(sample.body) ? "application/x-www-form-urlencoded" : "application/json";
+  const isUsual = (name: string, value: string) => name === "content-type" && value === usualType && sample.body !== "";
+  const pasted = Object.entries(sample.headers).filter(
+    ([name, value]) => !replaced.includes(name) && !isUsual(name, value),
+  );
   return {
     url: [origin],
     request: `${sample.method} ${sample.path}`,

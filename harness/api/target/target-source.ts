@@ -27,6 +27,7 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
     ...(effects && { effects: withoutQuerySecrets(effects, secrets) }),
     ...(rateLimit && { rateLimit }),
     ...(maxObjects && { maxObjects }),
+    ...(key && { placesKey: true }),
     ...(key && "header" in key && { keyHeader: `${key.header}: ${key.quoted ? '"${key}"' : "${key}"}` }),
     headers: Object.values(file.callers).flatMap(({ headers }) => Object.keys(headers)),
     withheld: [...(keepsUrl ? [] : (["url"] as const)), ...(keepsBody ? [] : (["body"] as const))],

@@ -29,7 +29,9 @@ const source = z.discriminatedUnion("kind", [
     effects: z.string().optional(),
     rateLimit: z.string().optional(),
     maxObjects: z.int().optional(),
-    /** The line for `--header` that places the key, if the contract has it elsewhere. */
+    /** The request has its key in another place than the contract. */
+    placesKey: z.literal(true).optional(),
+    /** If that place is a header: its line for `--header`. */
     keyHeader: z.string().optional(),
     /** Names of the caller's headers. Their values are secrets. */
     headers: z.array(z.string()),

@@ -21,7 +21,7 @@ const CURSOR_PARAMETERS = [
 const AFTER_ROW_PARAMETERS = ["after", "after_id", "since_id", "before", "before_id", "max_id", "cursor", "marker"];
 const PAGE_PARAMETERS = ["page_number", "pageNumber", "page[number]"];
 const OFFSET_PARAMETERS = ["skip", "start", "page[offset]"];
-const SIZE_PARAMETERS = ["limit", "per_page", "page_size", "pageSize", "size", "count"];
+const SIZE_PARAMETERS = ["limit", "per_page", "page_size", "pageSize", "size", "count", "first", "max_results"];
 const FACTS_MAX = 3;
 
 /** The next link, if it stays on the service. The request for it carries the credentials. */
@@ -39,7 +39,10 @@ export function linkPager(base: URL): Pager {
 export function pagersFor({ facts, rows }: Page, idAt: string | undefined): readonly Pager[] {
   const cursors = facts
     .filter(({ pointer, value }) => CURSOR.test(pointer) && Boolean(value) && value !== true)
-    .filter(({ pointer, value }) => !/prev|modified|auth|[cx]srf/i.test(pointer) && !String(value).includes("://"))
+    .filter(
+      ({ pointer, value }) =>
+        !/prev|before|\/(start|first)_?cursor|modified|auth|[cx]srf/i.test(pointer) && !String(value).includes("://"),
+    )
     .slice(0, FACTS_MAX);
   const numbers = facts.filter(({ value }) => value === 0 || value === 1).slice(0, FACTS_MAX);
   const rowId = idAt ?? leavesOf(rows.at(-1)).find(({ pointer }) => ID_NAME.test(pointer))?.pointer ?? "/id";

@@ -177,7 +177,9 @@ function withEffects(
   const meter = meterOf(given);
   const listed = meter && listedOf(meter);
   if (listed && id) listed.idAt = id.inResponse;
-  const [, inBody] = /^\/body(\/.*)/.exec(id?.inResponse ?? "") ?? [];
+  // The judge cannot compare a number that has more digits than JSON keeps.
+  const isComparable = !/^\d{16,}$/.test(textOf(valueAt(list.firstRow, idAt)));
+  const [, inBody] = (isComparable && /^\/body(\/.*)/.exec(id?.inResponse ?? "")) || [];
   followList(effects, list, (rows) => {
     const reading = read(rows);
     for (const row of reading.rows)

@@ -12,9 +12,9 @@ import { ID_NAME } from "../../probes/list/page.ts";
 /** The name of the only operation. */
 export const ENDPOINT = "request";
 export const MARKER = "${operation}";
-export const AMOUNT = /amount|price|total|cents/i;
+export const AMOUNT = /amount|price|total|cents|money/i;
 /** These decide the outcome, whether or not a response shows them. */
-export const DECISIVE = /amount|price|total|quantity|currency/i;
+export const DECISIVE = /amount|price|total|quantity|currency|money/i;
 
 /** Another value here could reach another person or account. */
 const RECIPIENT = /account|customer|user|recipient|destination|phone|mail|iban|card|\/(to|from)$/i;
@@ -72,6 +72,8 @@ export function markerCandidates(target: Target, row: unknown): readonly string[
   const shown = leavesOf(row).map(({ value }) => value);
   const own = freeFields(target)
     .filter(({ pointer, value }) => typeof value === "string" && Number.isNaN(Number(value)) && !DECISIVE.test(pointer))
+    // A short text is more often a code.
+    .sort((one, other) => String(other.value).length - String(one.value).length)
     .flatMap(({ pointer, value }) => (row === undefined || shown.includes(value) ? pointer : []));
   const fields = isMap(row) ? [row, ...Object.values(row).filter(isMap)].flatMap((one) => Object.entries(one)) : [];
   const empty = fields.flatMap(([name, value]) => ((value ?? "") === "" && !(name in body) ? pointerTo(name) : []));

@@ -33,18 +33,24 @@ export function tellsReplays(history: History): boolean | null {
   return isCompared ? false : null;
 }
 
-/** One request got successes with different values of `id`. That may name the attempt, but only ground truth could show it. */
+/** One request got successes with different ids. They may name the attempt, but only ground truth could show it. */
 export function hasSeveralIds(history: History): boolean {
   const isOfKeys = history.related === undefined && !history.run.isReceiver && !isUnderLoad(history.scenario);
   if (!isOfKeys || history.faults.length > 0 || countsEffects(history)) return false;
-  return groupsWithOwnKey(history).some((group) => {
-    const ids = withinRetention(history.contract, group).flatMap((one) => {
+  const byKey = groupsWithOwnKey(history).map((group) =>
+    withinRetention(history.contract, group).flatMap((one) => {
       const isPlain =
         one.attempt.fingerprint === group.kinds[0]?.fingerprint && one.attempt.payload.kind === "original";
-      return isPlain && isSuccess(history, one) ? (idsIn(one).get("/id") ?? []) : [];
-    });
-    return new Set(ids).size > 1;
-  });
+      return isPlain && isSuccess(history, one) ? [idsIn(one)] : [];
+    }),
+  );
+  const all = byKey.flat();
+  const varies = (field: string, some = all): boolean => new Set(some.flatMap((ids) => ids.get(field) ?? [])).size > 1;
+  const changes = (field: string): boolean => byKey.some((own) => varies(field, own));
+  // Under another name, one id that differs only between keys proves one result for each.
+  const varying = [...(all[0]?.keys() ?? [])].filter((field) => varies(field));
+  const hasKeys = byKey.filter((own) => own.length > 0).length > 1;
+  return changes("/id") || (hasKeys && varying.length > 0 && varying.every(changes));
 }
 
 function countsEffects({ run, footprints }: History): boolean {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { neutral } from "../../../contracts/neutral.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { atMostOneEffect } from "../../invariants/at-most-one-effect.ts";
+import { hasSeveralIds } from "./relevance.ts";
 
 /** `result` numbers the executions, and `attempt` the responses. */
 type Service = (result: number, attempt: number) => object;
@@ -60,4 +61,13 @@ test("after the key has expired, or a fault may have undone the first result, an
 test("ground truth outweighs the responses", () => {
   const effects = ["op1", "op2", "op3", "op"].map((marker) => effect(marker));
   expect(check(sketch(byId, [4, 5]).books(effects)).result).toBe("pass");
+});
+
+test("a new id in each response leaves the run open under any name, unless another id stays", () => {
+  const isOpen = (service: Service): boolean => {
+    const history = sketch(service, []).build();
+    return hasSeveralIds({ ...history, run: { ...history.run, books: { effects: false, records: false } } });
+  };
+  expect(isOpen((_, attempt) => ({ transfer: { transferId: attempt, accountId: 7 } }))).toBe(true);
+  expect(isOpen((result, attempt) => ({ transferId: result, lookupId: attempt }))).toBe(false);
 });
