@@ -24,6 +24,7 @@ jobs:
           - { os: ubuntu, steps: long, minutes: 35 }
           - { os: ubuntu, steps: zoo clients shapes, minutes: 45 }
           - { os: ubuntu, steps: journeys, minutes: 45 }
+          - { os: ubuntu, steps: mutants, minutes: 60 }
           - { os: ubuntu, steps: planted, minutes: 30 }
           - { os: ubuntu, steps: applications, minutes: 90 }
           - { os: ubuntu, steps: install docker, minutes: 25 }

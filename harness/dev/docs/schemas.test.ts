@@ -99,7 +99,7 @@ test("the published schema refuses an unknown name at every level", () => {
 
 /** Null: it is another file, such as a compose file or a workflow. */
 function kindOfFile(file: unknown): "target" | "client" | null {
-  if (!isMap(file)) return null;
+  if (!isMap(file) || "mutate" in file) return null;
   if (["operations", "deliveries", "start", "urls"].some((key) => key in file)) return "target";
   return "command" in file ? "client" : null;
 }

@@ -45,11 +45,7 @@ export const tryUsedKeys: Phase = async (route) => {
   const { run } = route;
   if (!hasOwnKey(route) || isShared(route, "endpoint")) return;
   await tryAll(run, usedKeyPlans(route));
-  if (!namesObject(route)) return;
-  const plans = await objectPlans(route);
-  await tryAll(run, plans);
-  if (plans.length === 0)
-    run.noteGap("payload", "partial", "the key came for no other object. Let the test use a second one");
+  if (namesObject(route)) await tryAll(run, await objectPlans(route));
 };
 
 export async function tryOtherUsers(route: JourneyRoute): Promise<void> {

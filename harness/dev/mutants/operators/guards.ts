@@ -31,7 +31,7 @@ export const withoutLock: Operator = (source) => [
 
 export const withoutUnique: Operator = (source) => [
   ...[...inSchemas(source, KEY_OF_TABLE), ...inSchemas(source, KEY_OF_COLUMN)].map((key) => removal(source, key)),
-  ...matchesIn(source, wholeOf(source), /, unique=True|(?<=create )unique (?=index)/gi).map((key) =>
+  ...matchesIn(source, wholeOf(source), /,\s+unique=True|(?<=create )unique (?=index)/gi).map((key) =>
     removal(source, key),
   ),
 ];
@@ -68,6 +68,7 @@ export const withoutTransaction: Operator = (source) => {
       /BeginFunc\(.*func\((\w+) pgx\.Tx\) error \{/g,
       (old, name) => `${old} ${name}.Exec(context.Background(), "commit");`,
     ),
+    ...each(/\b(?:db|session)\.flush\(\)/g, (old) => old.replace("flush", "commit")),
     ...each(/(?:async )?with [\w.]+\.(?:transaction|atomic)\(\):/g, () => "if True:"),
     ...each(
       /(?<= )with \w+\.connection\(\) as (\w+):/g,

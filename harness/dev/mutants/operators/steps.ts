@@ -16,7 +16,7 @@ import {
 } from "./source.ts";
 
 const STEP =
-  /\bawait (?!(?:text|textOf|json|sleep)\()|\.(?:execute|commit|Exec|Query|QueryRow|BeginFunc|Do|Post)\(|\burlopen\(/;
+  /\bawait (?!(?:text|textOf|json|sleep)\()|\.(?:execute|commit|flush|Exec|Query|QueryRow|BeginFunc|Do|Post)\(|\burlopen\(/;
 const FUNCTION =
   /^(?:Function(?:Declaration|Expression|Definition|Decl|Literal)|ArrowFunction|MethodDecl(?:aration)?|Property)$/;
 const DEFINITIONS = ["VariableDefinition", "DefName"];

@@ -39,7 +39,7 @@ export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialP
   const id = untried.length > 0 ? makerOf(route)?.id : undefined;
   const otherField = untried.find((field) => id !== undefined && fieldsOf(request.request).get(`/${field}`) === id);
   const made = otherField === undefined ? undefined : await forNewObject(route);
-  if (made === undefined || made.request.path !== request.request.path) return plans;
+  if (!made?.hasEffect || made.request.path !== request.request.path) return plans;
   return [...plans, planOf({ ...copyOf(request, `with another ${otherField}`, made.request), otherField }, made.from)];
 }
 
@@ -77,19 +77,29 @@ export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPl
     if ((await effectAlone(route, { ...copyAt(other), name: `${name} for object ${index + 2}` })) === "other")
       return [planOf(other)];
   const made = await forNewObject(route);
-  if (made && made.request.path !== path) return [planOf(made.request.path, made.from)];
-  return donors.slice(-1).flatMap((donor) => inPlaceOf(route, donor, copyAt(donor.request.path)));
+  const atNew = () => (made && made.request.path !== path ? [planOf(made.request.path, made.from)] : []);
+  if (made?.hasEffect && made.request.path !== path) return atNew();
+  const later = donors.slice(-1).flatMap((donor) => inPlaceOf(route, donor, copyAt(donor.request.path)));
+  if (later.length > 0) return later;
+  route.run.noteGap("payload", "partial", "the key came for no other object. Let the test use a second one");
+  // A new wallet refuses a payment. That proves little, but a success there is the response for the other wallet.
+  return made?.isRefused ? atNew() : [];
 }
 
-/** The request with its key, for an object that is made as its own one was. Undefined: that has no effect. */
+/** The request with its key, for an object that is made as its own one was. Undefined: none can be made. */
 async function forNewObject(route: JourneyRoute) {
   const { request, run } = route;
   const series = run.plays.restoring.restarts ? null : await furtherObjects(route, 2);
   if (series === null) return undefined;
   const [made, { from }] = [series.nth(2), series];
   const { play, trial } = await run.plays.of([join(route, made)], from);
-  if (play.open.length > 0 || !hasEffect(route, trial.end)) return undefined;
-  return { request: withReplaced(made.request, made.key ?? "", request.key ?? ""), from };
+  const isRefused = play.open.length > 0;
+  return {
+    request: withReplaced(made.request, made.key ?? "", request.key ?? ""),
+    from,
+    isRefused,
+    hasEffect: !isRefused && hasEffect(route, trial.end),
+  };
 }
 
 /** One for each set of fields in which they differ from the request. */

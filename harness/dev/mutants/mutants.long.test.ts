@@ -1,0 +1,33 @@
+/** Mutants that once got a wrong verdict. Each stands for one rule. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { MAIN } from "../testing/command.ts";
+import { mutantOf } from "./mutant.ts";
+import { plainHarmOf } from "./plain/plain-check.ts";
+import { readService } from "./service.ts";
+import { runAsUser } from "./user-run.ts";
+
+const root = mkdtempSync(join(tmpdir(), "idemproof-test-"));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+test.for([
+  ["job", "condition-4fe0", "when its job pauses until a lease expires"],
+  ["lease", "condition-fa46", "when it pauses until a lease expires"],
+  ["lease", "key-da02", "a request with a new key got the response of an earlier one"],
+  ["keys-go", "condition-d8f6", "a retry got the result of a request with another key"],
+  ["stripe", "condition-4b97", "a retry got the result of another user"],
+  ["wallet", "condition-c875", "the key was used for another object"],
+  ["wallet", "key-0469", "two different calls with one key"],
+] as const)("the mutant %s/%s fails", { tags: ["go", "python"], timeout: 400_000 }, async ([service, id, words]) => {
+  const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1 });
+  expect(judgement).toEqual({ verdict: "fail", line: expect.stringContaining(words) });
+});
+
+test("the plain script sees the harm of a missing constraint, and none in the correct service", async () => {
+  const outbox = readService("outbox");
+  expect(await plainHarmOf(mutantOf(outbox, "unique-f7cd"), root)).toContain("after four copies at once");
+  expect(await plainHarmOf(mutantOf(outbox, "none"), root)).toBeUndefined();
+});
