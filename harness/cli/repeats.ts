@@ -9,10 +9,12 @@ import type { EnvironmentChoices } from "../api/run/backends.ts";
 import { type RunOptions, run } from "../api/run/engine.ts";
 import { engineOptionsOf } from "../api/run/engine-options.ts";
 import { prefixed } from "../api/run/run-parts.ts";
+import { warn } from "../core/warning.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { ReportedViolation } from "../report/report.ts";
+import { meterOf } from "../runner/remote/meter.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
@@ -42,6 +44,11 @@ export async function repeatsOf(
   const { order } = replay.violation;
   if (order !== undefined) for (const repeat of await interleavingsRun(replay, order, options, signal)) add(repeat);
   while (order === undefined && repeats.length < options.times) {
+    const meter = meterOf(replay.target);
+    if (meter && repeats.length > 0 && meter.writesLeft < meter.writes.length / repeats.length) {
+      warn("a further repeat could exceed --max-objects of the run");
+      break;
+    }
     const repeat = await repeatAfter(repeats, replay, options, signal);
     if (repeat === null) break;
     add(repeat);

@@ -134,11 +134,11 @@ async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id
   const tagged = keyAt ? undefined : await withOwnAmount(setting, id);
   const { target = stage.target, tag, echoed = echoedIn(row, bodyOf(target), id.inRow) } = tagged ?? {};
   const likeness = { id, echoed, ...(tag && { tag }), ...(keyAt && { keyAt }) };
+  // The repeats of a replay share one meter.
+  const writes = () => meterOf(target)?.writes.filter(({ attempt }) => attempt.reference.startsWith(stage.runId)) ?? [];
   const how = keyAt ? " and keys" : tag ? `, and by the value ${tag.value} at ${tag.pointer}, which this run sent` : "";
   return {
-    target: withEffects(setting, target, id, id.inRow, (rows) =>
-      rowsById(rows, meterOf(target)?.writes ?? [], likeness),
-    ),
+    target: withEffects(setting, target, id, id.inRow, (rows) => rowsById(rows, writes(), likeness)),
     notes: [`${why}, so rows were recognised by their ids${how}`],
   };
 }
