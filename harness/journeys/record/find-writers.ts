@@ -4,7 +4,7 @@
  */
 
 import type { TrialTools } from "../../runner/trials/trial.ts";
-import type { Checkpoint } from "../play/checkpoint.ts";
+import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
 import { CleanPlays } from "../play/clean-plays.ts";
 import { playFirst, type Recording } from "../play/first-plays.ts";
 import type { RestorableTarget, RestoreOptions } from "../play/restorable-target.ts";
@@ -33,7 +33,11 @@ export interface Writer {
 export function stretchesOf(target: RestorableTarget, all: readonly JourneyRequest[]): readonly Stretch[] {
   const stretches: JourneyRequest[][] = [];
   for (const one of all) {
-    const hasWritten = one.changes.length > 0 && !target.isEqual(target.changes(one.before, one.responded), []);
+    const { before, responded, settled, changes, way } = one;
+    // The service's own queue is not compared.
+    const hasAddedJob = () =>
+      way !== "" && changedRows(before, settled).some((row) => row.table.isOwnQueue && !row.before);
+    const hasWritten = changes.length > 0 && (!target.isEqual(target.changes(before, responded), []) || hasAddedJob());
     const isLeader = one.routeInSuite !== undefined || (hasWritten && one.request.method !== "GET");
     if (isLeader || stretches.length === 0) stretches.push([]);
     stretches.at(-1)?.push(one);

@@ -16,7 +16,8 @@ export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean
   const usual = plays.differences(twice.trial.end.changes, once.trial.end.changes).map(siteOfDifference);
   const response = await play.repeat(member);
   if (response !== undefined && response.status !== TOO_MANY_REQUESTS) play.end.repeat = response;
-  await target.drain(quietMs);
+  // A killed worker leaves its job stalled. A long wait would not end that, and would take the queue for endless.
+  await target.drain(quietMs, play.end.isInJob && play.trial.plan.kind === "fault");
   const after = await play.look();
   // The job of the trial may have ended meanwhile.
   const { sent } = play.record();
