@@ -74,7 +74,7 @@ export const outsideTransaction: Operator = (source) =>
     const users = matchesIn(
       source,
       own,
-      /\b(?:tx|db|client)(?=\.(?:query|Exec|QueryRow)\((?!"(?:begin|commit|rollback)))|(?<=await \w+\()(?:tx|db)(?=,)/g,
+      /\b(?:tx|db|client)(?=\.(?:query|Exec|QueryRow)\((?!["'](?:begin|commit|rollback)))|(?<=await \w+\()(?:tx|db)(?=,)/gi,
     );
     return users.map(
       (user): Change => ({
