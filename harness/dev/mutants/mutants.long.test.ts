@@ -20,6 +20,8 @@ test.for([
   ["keys-go", "condition-d8f6", "a retry got the result of a request with another key"],
   ["stripe", "condition-4b97", "a retry got the result of another user"],
   ["wallet", "condition-c875", "the key was used for another object"],
+  ["wallet", "swap-aa0e", "so its retry was refused"],
+  ["job", "condition-4e30", "its finished job ran again"],
   ["wallet", "key-0469", "two different calls with one key"],
 ] as const)("the mutant %s/%s fails", { tags: ["go", "python"], timeout: 400_000 }, async ([service, id, words]) => {
   const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1 });

@@ -1,4 +1,5 @@
 /** Applies each operator at every place of a file where it fits. So no author chooses the bug. */
+
 import { hashOf } from "../../core/random.ts";
 import {
   withoutCondition,
@@ -9,7 +10,13 @@ import {
 } from "./operators/guards.ts";
 import { withoutFingerprintField, withoutKeyPart } from "./operators/parts.ts";
 import { edited, type Operator, sourceOf } from "./operators/source.ts";
-import { outsideTransaction, withoutCheck, withSwallowedError, withSwappedSteps } from "./operators/steps.ts";
+import {
+  outsideTransaction,
+  withoutCheck,
+  withSwallowedError,
+  withSwappedChecks,
+  withSwappedSteps,
+} from "./operators/steps.ts";
 
 export interface Mutation {
   /** Such as `lock-3fa2`. It stays the same while its own line does, so a label outlives other edits of the file. */
@@ -30,7 +37,7 @@ export const OPERATORS: Readonly<Record<string, readonly Operator[]>> = {
   key: [withoutKeyColumn, withoutKeyPart],
   fingerprint: [withoutFingerprintField],
   swallow: [withSwallowedError],
-  swap: [withSwappedSteps],
+  swap: [withSwappedSteps, withSwappedChecks],
 };
 
 export function mutationsOf(path: string, text: string): readonly Mutation[] {

@@ -4,8 +4,8 @@ import { onceFor } from "../../core/once-for.ts";
 import type { Reading } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
-
 import { RUNS_MAX } from "../../model/run/tolerances.ts";
+import { JOB_AFTER_ITS_END } from "../../model/run/trial-identity.ts";
 
 type Sequence = readonly string[];
 
@@ -26,7 +26,9 @@ export function sequencesFor(group: RouteGroup, trial: RouteTrial): readonly Seq
 /** The clean trials that played those sequences. */
 export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTrial[] {
   const wanted = new Set(sequencesFor(group, trial).map((one) => JSON.stringify(one)));
-  const hasWaited = trial.end.agedMs !== undefined || trial.end.isSecondPlay;
+  // If time alone repeats a job, a clean play that has waited has that duplicate too.
+  const isAboutTime = trial.end.identity?.name === JOB_AFTER_ITS_END.name;
+  const hasWaited = !isAboutTime && (trial.end.agedMs !== undefined || trial.end.isSecondPlay);
   const isInTime = ({ agedMs, hasOutlastedKeys }: RouteTrial["end"]): boolean =>
     (hasWaited || !agedMs) && (!hasOutlastedKeys || trial.fault !== undefined);
   const cleanPlays = group.trials.filter(({ kind, story }) => kind === "clean" && story === trial.story);

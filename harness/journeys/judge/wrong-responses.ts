@@ -1,6 +1,7 @@
 /** What the clients of a trial were told, where no clean sequence tells them that. */
 
 import type { ReadResponse } from "../../model/run/route-facts.ts";
+import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import type { Finding } from "./finding.ts";
 import { mixedOperationsIn } from "./mixed-operations.ts";
 import { decided, type Weight } from "./policy.ts";
@@ -28,7 +29,9 @@ function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const broken = isRight && trial.end.isStrict && brokenPromise(comparison);
   if (broken) return broken;
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
-  return isRight ? (otherResults(comparison) ?? otherAmount(comparison) ?? serverError(comparison)) : null;
+  return isRight
+    ? (otherResults(comparison) ?? otherAmount(comparison) ?? refusedAtLimit(comparison) ?? serverError(comparison))
+    : null;
 }
 
 const TOO_MANY_SUCCESSES: Finding = {
@@ -106,6 +109,20 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
     found: `a success for the same key has another value in ${field}`,
     expected: "the same result in each success",
     field,
+  };
+}
+
+/** The route replays its other retries, so this refusal does not mean "already done". */
+function refusedAtLimit({ group, trial: { end } }: Comparison): Finding | null {
+  if (end.identity?.name !== RETRY_AT_LIMIT.name || group.restored.repeat?.effect === "refused") return null;
+  const [first, retry] = end.responses;
+  if (first?.reading !== "success" || retry?.reading !== "refusal" || retry.status === 429) return null;
+  return {
+    kind: "refused-despite-effect",
+    told: "success-and-refusal",
+    work: "equal",
+    found: `the request takes the last place, and its retry gets ${retry.status}`,
+    expected: "the first response",
   };
 }
 

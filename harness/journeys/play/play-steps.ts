@@ -34,10 +34,13 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
   for (const [index, step] of steps.entries()) {
     if (index > 0) await target.settle(quietMs, pollMsMax);
     if ("agedMs" in step) {
+      if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
       await play.ageTo(step.agedMs, false);
+      if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
       // The step takes a new lease, which must be able to run out too.
       delete play.end.agedMs;
     }
+    if (step.do === "deliver" && step.members.length === 0) continue;
     // A repeat goes to another replica, which has nothing of the first request in its memory.
     if (step.do === "deliver") await play.send(step.members, kind === "repeat" ? index : 0, step);
     else if (step.do === "overtake" ? !(await overtake(play, step)) : step.do !== "fail" || !(await failAt(play, step)))

@@ -32,7 +32,15 @@ import {
   usedKey,
 } from "./repairs/keys.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
-import { ignoredGuard, keysInMemory, recognisedRepeat, unguardedRepeat, unrecordedRequest } from "./repairs/repeats.ts";
+import {
+  finishedJobTaken,
+  ignoredGuard,
+  keysInMemory,
+  limitBeforeKey,
+  recognisedRepeat,
+  unguardedRepeat,
+  unrecordedRequest,
+} from "./repairs/repeats.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
 
@@ -41,6 +49,8 @@ type Rule = (seen: Seen) => Repair | undefined;
 /** The first rule that applies decides. */
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
   repeat: [
+    limitBeforeKey,
+    finishedJobTaken,
     keyOfCredential,
     deletedKey,
     recognisedRepeat,

@@ -6,6 +6,7 @@ import { hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { resourceNameOf, rowNameOf } from "../../report/failures/resource-name.ts";
@@ -40,6 +41,11 @@ const OF_SECOND_CALLS = [
 
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
+  const { name } = trial.end.identity ?? {};
+  if (name === RETRY_AT_LIMIT.name && !worst)
+    return "the request took effect and used up a limit, so its retry was refused";
+  if (name === JOB_AFTER_ITS_END.name && worst)
+    return `its finished job ran again a minute later (${figuresOf(outcome, worst)})`;
   if (kind === "not-refused" && hasNewKey(trial))
     return "a request with a new key got the response of an earlier one, and nothing was done";
   if (kind === "several-results" && hasNewKey(trial)) return "a retry got the result of a request with another key";

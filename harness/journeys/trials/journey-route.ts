@@ -44,3 +44,8 @@ export function isShared({ contract }: JourneyRoute, dimension: "caller" | "endp
   const promised = contract?.scope[dimension];
   return Array.isArray(promised) && promised.includes("shared");
 }
+
+/** Its client chooses the key, and may change the request. */
+export function hasOwnKey({ request }: JourneyRoute): boolean {
+  return request.key !== undefined && !request.isSigned && (request.onceBy === "header" || request.onceBy === "field");
+}

@@ -1,6 +1,6 @@
 /** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
 
-import { isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
+import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
@@ -68,11 +68,6 @@ export async function prepareKeyTrials(route: JourneyRoute, members: readonly st
   ];
   for (const plan of hasOwnKey(route) ? planners : [])
     if (!members.every((member) => route.run.plays.requests.has(member))) await plan(route);
-}
-
-/** Its client chooses the key, and may change the request. */
-export function hasOwnKey({ request }: JourneyRoute): boolean {
-  return request.key !== undefined && !request.isSigned && (request.onceBy === "header" || request.onceBy === "field");
 }
 
 function namesObject({ request: { route, request, key = "" } }: JourneyRoute): boolean {

@@ -15,6 +15,7 @@
 
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
+import { tryFinishedJob } from "./finished-job.ts";
 import { noteRepeatLines } from "./journey-lines.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
@@ -118,6 +119,7 @@ const DUPLICATES: readonly ListedPhase[] = [
     scenarios: ["same-key-other-route", "same-key-other-resource"],
     isBasic: true,
   },
+  { title: "finished jobs", situation: "retry", play: tryFinishedJob, scenarios: ["work-paused"] },
   { title: "checks of the key", situation: "retry", ...keyChecks(false) },
 ];
 

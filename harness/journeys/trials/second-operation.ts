@@ -7,8 +7,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import type { CleanPlay } from "../play/clean-plays.ts";
 import type { FixedRequest } from "../play/play.ts";
-import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
-import { hasOwnKey } from "./key-trials.ts";
+import { hasOwnKey, type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import { tryAll } from "./own-trials.ts";
 import { sequenceTrial } from "./plans/route-plans.ts";
 import { effectAlone } from "./requests/lone-effect.ts";
@@ -55,12 +54,13 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
 async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
   const { request, run } = route;
   const { name, plays } = run;
+  if (run.hasFailed("other-payload")) return [];
   const { requests, untried } = await otherFieldsOf(route);
   if (requests.length === 0 || untried.length > 0 || !endAlike(route, both, await plays.of([name, name]))) return [];
   for (const other of requests) {
     const withUsed = await plays.of([name, join(route, other)]);
     const withNew = await plays.of([name, join(route, withNewKey({ ...request, ...other }, 1))]);
-    if (withUsed.play.open.length === 0 || !endAlike(route, withNew, withUsed)) return [];
+    if (!endAlike(route, withNew, withUsed)) return [];
   }
   return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];
 }

@@ -6,7 +6,7 @@ import { until } from "../../environment/until.ts";
 import type { AfterRepeats, TrialPlan } from "../../model/run/trial-plan.ts";
 import { endingWith } from "../../plan/trials/trial-steps.ts";
 import type { Play } from "../play/play.ts";
-import { type JourneyRoute, join } from "./journey-route.ts";
+import { hasOwnKey, type JourneyRoute, join } from "./journey-route.ts";
 import { type Extent, handlerOf, tryHolds } from "./own-trials.ts";
 import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "./plans/route-plans.ts";
 import { furtherObjects } from "./requests/further-objects.ts";
@@ -57,6 +57,10 @@ export async function raceAfter(
     ...(limit.objects || limit.hasRoom || reading === "success"
       ? []
       : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
+    // A service that checks its limit before its key refuses the retry of the last request.
+    ...(hasOwnKey(route) && !limit.hasRoom
+      ? [sequenceTrial("repeat", [one, one], { expects: [[one]], isRetryAtLimit: true })]
+      : []),
     ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
     ...burstTrials(ours, other),
   ];

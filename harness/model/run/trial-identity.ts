@@ -41,3 +41,7 @@ export interface TrialIdentity {
 export function raceWith(partner: string): TrialIdentity {
   return { family: "pair-race", name: `a race with ${partner}`, partner };
 }
+
+/** The judge expects more of these two trials than of the others in their families. */
+export const RETRY_AT_LIMIT: TrialIdentity = { family: "limit", name: "a retry of the last allowed request" };
+export const JOB_AFTER_ITS_END: TrialIdentity = { family: "late-repeat", name: "a poll after its job has ended" };

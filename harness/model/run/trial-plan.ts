@@ -26,6 +26,8 @@ export interface TrialPlan {
   readonly patienceMs?: number;
   /** Only on a checkpoint: its repeat goes to the second replica, although a clean play differs there. */
   readonly crossesReplicas?: true;
+  /** Only on a checkpoint: the request that has taken the last place comes again. */
+  readonly isRetryAtLimit?: true;
   /** Only on a checkpoint: it waits this long at its end, even if it is right, because a write comes late. */
   readonly waitsMs?: number;
   /** Only on a checkpoint: it fails only now and then, so `again` plays it several times. */
@@ -37,7 +39,13 @@ export interface TrialPlan {
 /** A step leaves out a member that its object does not have. A trial whose hold or fault is not reached is not judged. */
 export type ObjectStep =
   /** At once. They go to one replica or to several: a lock in the process may hide a race, and a cache may cause one. */
-  | { readonly do: "deliver"; readonly members: readonly string[]; readonly isOneReplica?: boolean }
+  | {
+      readonly do: "deliver";
+      readonly members: readonly string[];
+      readonly isOneReplica?: boolean;
+      /** Only on a checkpoint: the jobs end, so much time passes, and the polls run, before any member is sent. */
+      readonly agedMs?: number;
+    }
   /** The others arrive one after another while the member's handler is held. Those that do not exist yet follow it. */
   | { readonly do: "hold"; readonly member: string; readonly at: HoldPoint; readonly meanwhile: readonly string[] }
   /**

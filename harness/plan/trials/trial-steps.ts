@@ -72,6 +72,8 @@ export function membersIn(step: ObjectStep): readonly string[] {
 function wordsOf(step: ObjectStep): string {
   if (step.do === "fail")
     return `${step.member} with ${step.hasDuplicate ? "its duplicate before " : ""}${faultInWords(step.fault)}`;
+  if (step.do === "deliver" && step.agedMs !== undefined)
+    return `a poll ${Math.round(step.agedMs / 1000)} s after its job`;
   const names = [...new Set(membersIn(step))];
   if (step.do === "overtake") {
     const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");

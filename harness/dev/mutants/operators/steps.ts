@@ -58,11 +58,17 @@ export const withSwappedSteps: Operator = (source) =>
     if (before === undefined) return [];
     const needed = nodesIn(source, step).map((one) => textOf(source, one));
     if (namesDefinedIn(source, { from: before.from, to: step.from }).some((name) => needed.includes(name))) return [];
-    const text = textOf(source, step).trimEnd();
-    const moved = { from: before.from, to: before.from, text: `${text}\n${indentAt(source, before.from)}` };
-    const removed = { from: step.from, to: step.from + text.length, text: "" };
-    return [{ does: `moves ${quoted(source, step)} before ${quoted(source, before)}`, edits: [removed, moved] }];
+    return [movedBefore(source, step, before)];
   });
+
+/** Two checks in a row change places, such as that of the key and that of the balance. */
+export const withSwappedChecks: Operator = (source) => {
+  const checks = testsAfterSteps(source).flatMap(({ statement }) => (isStep(source, statement) ? [] : statement));
+  return checks.flatMap((check): Change[] => {
+    const before = checks.find(({ from }) => from === check.prevSibling?.from);
+    return before ? [movedBefore(source, check, before)] : [];
+  });
+};
 
 /** One statement uses the pool in place of the connection of its transaction. */
 export const outsideTransaction: Operator = (source) =>
@@ -134,4 +140,11 @@ function namesDefinedIn(source: Source, range: Range): readonly string[] {
   return targets
     .flatMap((one) => textOf(source, one).match(/\w+/g) ?? [])
     .filter((name) => !["_", "err"].includes(name));
+}
+
+function movedBefore(source: Source, step: Range, before: Range): Change {
+  const text = textOf(source, step).trimEnd();
+  const moved = { from: before.from, to: before.from, text: `${text}\n${indentAt(source, before.from)}` };
+  const removed = { from: step.from, to: step.from + text.length, text: "" };
+  return { does: `moves ${quoted(source, step)} before ${quoted(source, before)}`, edits: [removed, moved] };
 }

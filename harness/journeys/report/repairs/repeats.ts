@@ -1,5 +1,6 @@
 /** Repairs for a request that takes effect again when it comes a second time. */
 
+import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../../model/run/trial-identity.ts";
 import {
   type Deed,
   isAt,
@@ -13,7 +14,7 @@ import {
 import { writesOnce } from "../../judge/right-ends.ts";
 import { amountIn } from "../../judge/roles/rank.ts";
 import { isInbox } from "../../judge/roles/roles.ts";
-import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
+import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
 /** The repeat finds the trace of the first request, and still writes. */
 export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): Repair | undefined {
@@ -127,5 +128,27 @@ export function unguardedRepeat({ group, first, last, effects, violation }: Seen
     title: "give each request a key, and skip the work if it is known",
     text: "Let the client send an `Idempotency-Key`, or put a random token into the form. Insert it under a unique index, in the transaction of this write.",
     facts: ["The request has no key, so a repeat looks like a new request."],
+  };
+}
+
+export function limitBeforeKey({ trial, violation, last }: Seen): Repair | undefined {
+  if (trial.end.identity?.name !== RETRY_AT_LIMIT.name || violation.kind !== "refused-despite-effect") return undefined;
+  return {
+    id: "replay-before-checks",
+    about: last.find((one) => tablesOf(one).length > 0)?.step,
+    title: "return the stored response before you check the limit",
+    text: "The first request has used up the balance or the stock. Look up the key first, so that its retry never reaches that check.",
+    facts: ["A retry gets the first response only while there is room for one more request."],
+  };
+}
+
+export function finishedJobTaken({ trial }: Seen): Repair | undefined {
+  if (trial.end.identity?.name !== JOB_AFTER_ITS_END.name) return undefined;
+  return {
+    id: "skip-finished-jobs",
+    about: undefined,
+    title: "let the poll skip a job that has ended",
+    text: "Mark the job as done, or delete it, in the transaction of its work. Let the poll check that mark beside the time of the lease.",
+    facts: ["No request is repeated, and nothing fails. The job runs again when its lease runs out."],
   };
 }

@@ -31,7 +31,9 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   const isUnswept = (await sweepsOf(route)).some(({ deletes, isOverdue }) => deletes && isOverdue);
   if (bounds === undefined && isUnswept) return leaveOut(route, SLOW_CLEANUP);
   noteCheck(route, "expired-retention", { got: bounds ? `≤ ${spanText(bounds.withinMs)}` : "no cleanup seen" });
-  if (await hasUnheardCleanup(route)) run.noteGap("expiry", "limit", SLOW_CLEANUP);
+  const { points } = await run.plays.of([run.name]);
+  const deletesOwnKey = bounds !== undefined && points.some(({ at }) => at.statement?.name.startsWith("delete"));
+  if (!deletesOwnKey && (await hasUnheardCleanup(route))) run.noteGap("expiry", "limit", SLOW_CLEANUP);
   const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
   const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
   if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });

@@ -4,7 +4,7 @@ import { FAULT_FORMS } from "../../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../../model/run/older-files.ts";
 import type { RouteFacts } from "../../../model/run/route-facts.ts";
-import { raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
+import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT, raceWith, type TrialIdentity } from "../../../model/run/trial-identity.ts";
 import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 
@@ -29,6 +29,7 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
   if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
   if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
+  if (next?.do === "deliver" && next.agedMs !== undefined) return JOB_AFTER_ITS_END;
   if (plan.crossesReplicas) return { family: "late-repeat", name: "a repeat on another replica" };
   if (start && "agedMs" in start) return { family: "retention", name: "a repeat with an old key" };
   if (start && "hasCrashed" in start)
@@ -49,6 +50,7 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
   if (hasSecondCredential({ sent })) return { family: "late-repeat", name: "a repeat with a second credential" };
   if (kind === "order") return { family: "order", name: `coming after ${partner ?? restored.route}` };
   if (kind === "early") return { family: "order", name: `an early ${partner ?? restored.route}` };
+  if (plan.isRetryAtLimit) return RETRY_AT_LIMIT;
   if (isRaceForLimit(plan))
     return { family: "limit", name: kind === "repeat" ? "a request beyond the limit" : "a race for the last place" };
   if (kind === "repeat")

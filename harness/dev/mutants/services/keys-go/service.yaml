@@ -5,6 +5,8 @@ build: go build -ldflags=-w -o service .
 start: exec ./service
 effects: [select count(*) from orders, select sum(amount) from orders]
 harmless:
+  swap-d857: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+  swap-6515: A key that comes again after its 24 hours gets 500 in place of a second order. Nothing is booked or lost.
   key-858d: A second user with the same key gets an error. Nothing is booked, lost, or shown to the wrong user.
   transaction-de76: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
   swallow-6fe5: The error aborts the transaction, so its next statement fails, and the retry does all of the work.

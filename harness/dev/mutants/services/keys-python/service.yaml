@@ -5,6 +5,7 @@ install: python3 -m venv .venv && .venv/bin/pip install --quiet 'psycopg[binary,
 start: exec .venv/bin/python -m uvicorn main:app --host 127.0.0.1 --port $PORT --log-level warning
 effects: [select count(*) from orders, select sum(amount) from orders]
 harmless:
+  swap-3756: A key that comes again after its 24 hours gets 500 in place of a second order. Nothing is booked or lost.
   key-ebca: A second user with the same key gets an error. Nothing is booked, lost, or shown to the wrong user.
   condition-48d4: It deletes more keys, but only expired ones.
   condition-cb9c: It deletes more keys, but only expired ones.

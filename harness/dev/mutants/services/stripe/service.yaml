@@ -17,6 +17,7 @@ harmless:
   swap-2f91: A replay writes nothing, so its commit changes nothing.
   swallow-3383: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
 unrelated:
+  swap-2746: A declined card gets 500 in place of 402.
   condition-b539: A user may refund the payment of another one.
   check-394b: An unknown payment gets 500 in place of 404.
   check-8cfb: A declined card gets 500 in place of 402.
