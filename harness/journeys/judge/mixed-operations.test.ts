@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { FAULT, group, KEYED, played, row } from "../../dev/testing/trial-sketch.ts";
+import { FAULT, group, KEYED, played, row, set } from "../../dev/testing/trial-sketch.ts";
 import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { reviewTrial } from "./route-judge.ts";
@@ -61,4 +61,17 @@ test("a request beyond a limit may store its refusal under its own key, but only
       played("A201 B402", [order(), ...Array.from({ length: rows }, () => row("t"))], { kind: "repeat" }, end),
     );
   expect([levelWith(2), levelWith(3)]).toEqual(["note", "failure"]);
+});
+
+test.each([
+  ["n", { at: "<today>" }, "question"],
+  ["n", {}, "failure"],
+  ["points", { at: "<today>" }, "failure"],
+])("a replay that adds one to users.%s beside %j is a %s", (column, more, level) => {
+  const after = (tries: string) => [
+    order(),
+    { ...set(column, "0", tries, "users"), cells: { [column]: tries, ...more } },
+  ];
+  const route = group({ A201: after("1"), "A201 A201": after("2") }, KEYED);
+  expect(levelOf(route, played("A201 A201", after("2"), { kind: "repeat" }))).toBe(level);
 });

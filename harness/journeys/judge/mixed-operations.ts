@@ -16,6 +16,7 @@ export function mixedOperationsIn(comparison: Comparison): Finding | null {
   return (
     mismatchedCall(comparison) ??
     replayOfOtherRequest(comparison) ??
+    refusedNewKey(comparison) ??
     sharedProviderKey(comparison) ??
     bookedWithoutCall(comparison) ??
     resultOfOtherOperation(comparison)
@@ -53,6 +54,25 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
     work: "lacking",
     found: `a different request with a ${hasNewKey(trial) ? "new" : "used"} key gets a success, and is not executed`,
     expected: hasNewKey(trial) ? "a second execution" : "a refusal",
+  };
+}
+
+/** The trial is planned only if that refusal is the one for a used key. */
+function refusedNewKey({ trial }: Comparison): Finding | null {
+  const [, second, ...later] = trial.end.responses;
+  if (
+    !hasNewKey(trial) ||
+    second?.reading !== "refusal" ||
+    later.length > 0 ||
+    !second.member.includes(" with another ")
+  )
+    return null;
+  return {
+    kind: "valid-request-refused",
+    told: "refusal-after-failure",
+    work: "lacking",
+    found: `another payload with a new key gets ${second.status}, as it does with a used key`,
+    expected: "a second execution",
   };
 }
 

@@ -112,7 +112,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "lock",
     level: "note",
-    when: "A fault leaves a row that expires, where a clean play leaves none, or a repeat with an old key renews its claim",
+    when: "A fault leaves a row that expires, where a clean play leaves none, or a late repeat renews its claim",
     because: "it is a lock that expires",
     applies: isLeftLock,
   },

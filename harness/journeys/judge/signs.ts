@@ -35,10 +35,12 @@ export function isLeftLock({ group, trial, clean, difference }: Found): boolean 
   return (isLeft || isRenewedClaim(group, trial, difference)) && expires && !hasClearQuantity(group, difference);
 }
 
-/** A repeat with an old key claims it again before it finds the result. A second execution would show in a lasting write. */
+/** A late repeat claims its key again before it finds the result. A second execution would show in a lasting write. */
 function isRenewedClaim(group: RouteGroup, trial: RouteTrial, difference: StateDifference): boolean {
   const isOfOldKey =
-    trial.end.identity?.family === "retention" && isExtraRow(difference) && holdsKey(group, difference);
+    ["retention", "late-repeat"].includes(trial.end.identity?.family ?? "") &&
+    isExtraRow(difference) &&
+    holdsKey(group, difference);
   return isOfOldKey && writesOnce(group).some(({ expires, place }) => !expires && place !== difference.change.place);
 }
 

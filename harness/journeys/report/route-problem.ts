@@ -48,6 +48,8 @@ export function problemOf(outcome: Outcome): string {
     return `its finished job ran again a minute later (${figuresOf(outcome, worst)})`;
   if (kind === "not-refused" && hasNewKey(trial))
     return "a request with a new key got the response of an earlier one, and nothing was done";
+  if (kind === "valid-request-refused" && hasNewKey(trial))
+    return "a request with a new key was refused as if its key were used";
   if (kind === "several-results" && hasNewKey(trial)) return "a retry got the result of a request with another key";
   if (kind === "not-refused") return ofUsedKey(outcome);
   if (hasSecondCredential(trial) && worst)

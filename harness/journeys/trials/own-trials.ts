@@ -19,6 +19,7 @@ import {
   heldTrials,
   jobRaces,
   killTrials,
+  lostCommitTrials,
   lostResponseTrial,
   sequenceTrial,
 } from "./plans/route-plans.ts";
@@ -78,12 +79,11 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   await tryUnheardWrites(run, handler, extent);
   await noteUntriedWrites(run, handler);
-  await tryAll(
-    run,
-    withoutTriedJobs(errorTrials(handler, extent.isQuick, run.plays.main.onceBy !== undefined), extent),
-  );
+  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
+  // They come last, so that a defect which a plain error shows too keeps that name in the known failures.
+  if (extent.isQuick && run.plays.main.onceBy) await tryAll(run, withoutTriedJobs(lostCommitTrials(handler), extent));
 }
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {

@@ -39,10 +39,11 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
   const retries = sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] });
   // A provider key that is made from the payload or the object merges two operations, such as two equal refunds.
   const isMerged = mergedIn(both) > 2 * mergedIn(once);
-  const [other] = isMerged ? (await otherFieldsOf(route)).requests : [];
+  const [other] = (await otherFieldsOf(route)).requests;
   return [
     ...(isMerged ? [planOf([name, second])] : []),
-    ...(other ? await mismatchPlans(route, withNewKey({ ...request, ...other }, 1)) : []),
+    ...(other ? await refusedPayloadPlans(route, other) : []),
+    ...(other && isMerged ? await mismatchPlans(route, withNewKey({ ...request, ...other }, 1)) : []),
     ...(run.hasFailed("repeat") || both.play.open.length > 0 ? [] : [retries]),
   ];
 }
@@ -63,6 +64,16 @@ async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<re
     if (!endAlike(route, withNew, withUsed)) return [];
   }
   return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];
+}
+
+/** The service executes each of two payloads twice. It still refuses the second after the first, as if its new key were used. */
+async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Promise<readonly TrialPlan[]> {
+  const { name, plays } = route.run;
+  const second = join(route, withNewKey({ ...route.request, ...other }, 1));
+  const withNew = await plays.of([name, second]);
+  if (withNew.play.open.length === 0 || !endAlike(route, withNew, await plays.of([name, join(route, other)])))
+    return [];
+  return (await plays.of([other.name, second])).play.open.length === 0 ? [planOf([name, second])] : [];
 }
 
 async function usesKeys(route: JourneyRoute): Promise<boolean> {

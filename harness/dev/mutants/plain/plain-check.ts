@@ -81,7 +81,10 @@ async function effectsAfter(
 function retrying({ copies = 1 }: Experiment, { database }: PlainService): typeof fetch {
   return async (url, options) => {
     for (let left = RETRIES; left > 0; left -= 1) {
-      const responses = await Promise.all(Array.from({ length: copies }, () => plainFetch(url, options)));
+      // A server may close its connection after an error.
+      const responses = await Promise.all(
+        Array.from({ length: copies }, () => plainFetch(url, options).catch(() => Response.error())),
+      );
       const success = responses.find(({ ok }) => ok);
       if (success) return success;
       await endLeases(database);

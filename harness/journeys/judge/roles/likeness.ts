@@ -12,11 +12,12 @@ import {
 } from "../../../model/run/state-changes.ts";
 import { senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { differencesFrom, isExtraRow } from "../differences.ts";
-import { isOfEachTry, playsFor, writesOfRequest, writesOnce } from "../right-ends.ts";
+import { isOfEachTry, playsFor, writesOfRepeat, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import {
   isBookkeeping,
   isCountOfRequests,
+  isNamedAsQuantity,
   isNamedAsRecord,
   isOtherAmount,
   isState,
@@ -31,6 +32,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
   const { group } = comparison;
   if (difference.change.kind === "call") return undefined;
   if (isBookkeepingBesideEffect(group, difference)) return "it looks like a count of tries or a sort order";
+  if (isCountOfVisits(group, difference)) return "each try counts itself there, and stores its time";
   if (isRecordBesideEffect(group, difference)) return "it looks like a log, a cache, or a record of keys";
   return (
     likeFlaggedRepeat(difference, comparison) ??
@@ -73,6 +75,16 @@ function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: S
   return (
     !isOwnNumber || writes.some((one) => !isBookkeeping(one.column ?? "") && senseOfTable(one.change.place) !== "keys")
   );
+}
+
+/** Even a replay adds one to it, and changes nothing else in its row but a time, as with "last seen". */
+function isCountOfVisits(group: RouteGroup, difference: StateDifference): boolean {
+  const { change, column = "" } = difference;
+  const others = Object.entries(change.cells).filter(([name]) => name !== column);
+  if (change.kind !== "update" || others.length === 0 || others.some(([, value]) => value !== "<today>")) return false;
+  const again = writesOfRepeat(group).find((one) => siteOfDifference(one) === siteOfDifference(difference));
+  const isOneMore = again?.side === "other" && Number(again.found) - Number(again.due) === 1;
+  return isOneMore && !isNamedAsQuantity(column) && isOfEachTry(group, change.place);
 }
 
 function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): boolean {

@@ -19,7 +19,8 @@ const SCOPES = {
 } as const;
 
 export function partialKey({ violation: { kind }, trial, last }: Seen): Repair | undefined {
-  if (kind !== "several-results" && !(kind === "not-refused" && hasNewKey(trial))) return undefined;
+  if (kind !== "several-results" && !(["not-refused", "valid-request-refused"].includes(kind) && hasNewKey(trial)))
+    return undefined;
   return {
     id: "match-the-whole-key",
     about: last.findLast((one) => tablesOf(one).length > 0 && !isChange(one))?.step,

@@ -83,9 +83,8 @@ export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): r
   );
 }
 
-/** `isOnce`: the request promises to count once. */
-export function errorTrials({ member, points }: Handler, isQuick: boolean, isOnce = false): readonly TrialPlan[] {
-  const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || isOnce || !isQuick;
+export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
+  const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || !isQuick;
   const sample = sampled(points, isQuick);
   // However long the request is, each table that it writes and each route that it calls gets an error.
   const due = points.filter((one) => sample.includes(one) || (one.at.kind !== "read" && (one.at.nth ?? 1) === 1));
@@ -95,6 +94,12 @@ export function errorTrials({ member, points }: Handler, isQuick: boolean, isOnc
     ...(isDurable && at.statement && isWorthLostReply(at) ? [{ id: "reply-lost", at } as const] : []),
   ]);
   return faults.map((fault) => faultTrial(member, fault));
+}
+
+/** The part of `errorTrials` that a quick run gives only to a request which promises to count once. */
+export function lostCommitTrials({ member, points }: Handler): readonly TrialPlan[] {
+  const commits = points.filter(({ at, isDurable }) => isDurable && at.statement && at.kind !== "call");
+  return sampled(commits, true).map(({ at }) => faultTrial(member, { id: "reply-lost", at }));
 }
 
 /** A duplicate gets a success while the first request waits, and then the first one fails. */
