@@ -163,7 +163,7 @@ export function judgedBy(
 function booksNoteOf({ file, remote }: MeasuredOperation["target"]): string | null {
   if (file.effects !== undefined) return null;
   if (!remote?.isDirect) return `${file.name} has no \`effects\` in its target file, so effects were not checked`;
-  return `only the responses were checked${remote.list ? "" : ": add --effects 'GET <the list of the objects>'"}`;
+  return "only the responses were checked: add --effects 'GET <the list of the objects>'";
 }
 
 function violationsIn({ invariants }: Judgement): BenchTarget["violations"] {

@@ -27,10 +27,12 @@ export async function sendAndRecord(
   const allowance = allowanceOf(stage.target);
   const ticket = given ?? (allowance && (await allowance.turn(stage.signal)));
   if (ticket === null) return { outcome: { kind: "refused", reason: "no request was left" }, at: stage.now() };
-  stage.journal.recordText(`{"type":"invoked","at":${stage.now()},"attempt":${text}}`);
+  const from = stage.now();
+  stage.journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
   const outcome = await sender.send(url, request);
   const at = stage.now();
   allowance?.land(outcome, ticket);
+  allowance?.keep(text, outcome, at - from);
   const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
   stage.journal.record({ type: "completed", at, attemptId: id, outcome: recorded });
   return { outcome, at };

@@ -15,6 +15,7 @@ import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
 import { refusalNotes } from "./evidence/excuses/refusals.ts";
 import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
 import { hasSeveralIds, tellsReplays } from "./evidence/responses/relevance.ts";
+import { isAccepted } from "./evidence/responses/responses.ts";
 import { type Exhaustion, exhaustionReasons, withoutExhaustion } from "./exhaustion.ts";
 import { despiteFailedRestart } from "./failed-restart.ts";
 import { type Finding, weight, withoutLimits } from "./finding.ts";
@@ -207,15 +208,26 @@ function notExercised(history: History, findings: readonly Finding[]): Reason[] 
     (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
   );
   return findings.flatMap(({ invariant, verdict }): Reason[] =>
-    verdict.result === "skip" && exercises.includes(invariant.id) && !verdict.excused
+    verdict.result === "skip" &&
+    exercises.includes(invariant.id) &&
+    !verdict.excused &&
+    !(NEED_A_REJECTION.includes(invariant.id) && acceptedAll(history))
       ? [
           {
             text: `the check ${invariant.id} could not run: ${verdict.reason}`,
-            remedy: "run-again",
+            remedy: verdict.isLasting ? undefined : "run-again",
           },
         ]
       : [],
   );
+}
+
+const NEED_A_REJECTION: readonly string[] = ["no-effect-without-acceptance", "original-survives-rejection"];
+
+/** Other checks say whether the service may accept them. An accepted `invalid` request is a mistake of the target file. */
+function acceptedAll(history: History): boolean {
+  const valid = history.attempts.filter((one) => one.attempt.payload.kind !== "invalid" && isAccepted(history, one));
+  return new Set(valid.map(({ attempt }) => attempt.operation)).size === history.operations.length;
 }
 
 function excuseOf({ scenario }: History, findings: readonly Finding[]): string | null {

@@ -160,7 +160,7 @@ function blindSpots(
 
 function effectsLine({ target }: OperationMix): string {
   if (!target.remote?.isDirect) return "`effects` to the target file";
-  return target.remote.list ? "${operation} to --body" : "--effects 'GET <the list of the objects>'";
+  return "--effects 'GET <the list of the objects>'";
 }
 
 function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {

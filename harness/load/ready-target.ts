@@ -28,6 +28,7 @@ import { type FoundEffects, foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
+import { checkListWithShards } from "./remote/listed-effects.ts";
 import { FollowUpSender } from "./traffic/follow-up-sender.ts";
 import { hasFollowUps, isInMix, type OperationMix, operationMixOf } from "./traffic/operation-mix.ts";
 import { SampleFollower } from "./traffic/sample-follower.ts";
@@ -168,6 +169,7 @@ async function checkedTarget(
   const alone = { ...opened, target: withOnlyMix(opened.target, asked) };
   await using found = await calibrate([alone], plan.watches ? { isShared: plan.shard.count > 1, backends } : undefined);
   await check(found.stages[0]);
+  checkListWithShards(found.stages[0], plan.shard.count);
   const [{ target: learned, groundTruth }] = found.stages;
   // With `--url`, the first requests have found the marker and the list.
   const given = learned.remote?.isDirect ? operationMixOf([learned], undefined) : asked;

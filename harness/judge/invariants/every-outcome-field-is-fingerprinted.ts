@@ -15,6 +15,7 @@ import {
 import { patternsText, type ResponsePattern } from "../../model/target/contract.ts";
 import { excerpt, type Payload } from "../../model/target/operation.ts";
 import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
 import { isToldApart, isVariation } from "../evidence/keys/told-apart.ts";
 import {
   hasResponse,
@@ -79,7 +80,7 @@ function triesOf(history: History, mismatch: readonly ResponsePattern[]): readon
     const owner = group.kinds.length > 1 && hasOrdinaryKey(group) ? ownerOf(history, group) : null;
     if (owner === null) continue;
     for (const later of withinRetention(history.contract, group)) {
-      const change = isAfter(later, owner) && hasResponse(later) ? changeBetween(owner, later) : null;
+      const change = isAfter(later, owner) && hasResponse(later) ? changeBetween(history, owner, later) : null;
       if (change === null || !hasResponse(later) || !isToldApart(history, later)) continue;
       const what = `${change.what} of ${group.endpoint}`;
       const tries = byWhat.get(what) ?? { ...change, judged: 0, open: 0, violation: null };
@@ -91,7 +92,7 @@ function triesOf(history: History, mismatch: readonly ResponsePattern[]): readon
 }
 
 /** The single difference from the owner's request, if the target file names it. */
-function changeBetween(owner: Recorded, later: Recorded): Change | null {
+function changeBetween(history: History, owner: Recorded, later: Recorded): Change | null {
   const { payload: first, reference } = owner.attempt;
   const { payload: second, endpoint } = later.attempt;
   // A different marker would be a second difference, which could also cause the mismatch.
@@ -99,9 +100,12 @@ function changeBetween(owner: Recorded, later: Recorded): Change | null {
   if (isVariation(later.attempt)) return variationBetween(first, second);
   if (second.kind === "changed" && (first.kind === "original" || first.kind === "spelling")) {
     const { field } = second;
+    const flag = contractFlagFor(history, later);
     const advice =
       `every request with a changed ${field} of ${endpoint} was refused as invalid: ` +
-      "give another valid value in `outcome`";
+      (flag
+        ? `use ${flag} if that refuses a mismatch, or name other fields in --outcome`
+        : "give another valid value in `outcome`");
     return { what: `changing ${field} alone`, advice, isLookAlike: false };
   }
   if (second.kind !== "pair" || first.kind !== "pair") return null;

@@ -5,6 +5,7 @@ import {
   type Invariant,
   type Proof,
   undocumented,
+  type Verdict,
   type Violation,
   verdictOf,
   violation,
@@ -12,6 +13,7 @@ import {
 import { type Contract, matchesAny, patternsText } from "../../model/target/contract.ts";
 import { excerpt, excerptAround } from "../../model/target/operation.ts";
 import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
 import { isToldApart } from "../evidence/keys/told-apart.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
 import { saySame } from "../evidence/responses/response-difference.ts";
@@ -36,7 +38,7 @@ export const noReplayAcrossMismatch = {
   level: "must",
   statement: "A request that reuses a key with a different payload is refused, and sees no data of the first request",
 
-  check(history: History) {
+  check(history: History): Verdict {
     const { fingerprint, mismatch } = history.contract;
     if (fingerprint === "none") {
       return {
@@ -61,15 +63,19 @@ export const noReplayAcrossMismatch = {
       if (result.violation) violations.push(result.violation);
     }
     if (checked === 0 && mismatch === "undocumented") return undocumented("the response to a payload mismatch");
-    return verdictOf(checked, violations, nothingJudged(history, reused));
+    const verdict = verdictOf(checked, violations, nothingJudged(history, reused));
+    return verdict.result === "skip" && reused && isValidationError(history, reused)
+      ? { ...verdict, isLasting: true }
+      : verdict;
   },
 } as const satisfies Invariant;
 
 function nothingJudged(history: History, reused: Recorded | undefined): string {
   if (reused === undefined) return "no valid request with a different payload got a response under a used key";
   const found = `${name(reused)} reused a key with a different payload, but its response`;
+  const flag = contractFlagFor(history, reused);
   return isValidationError(history, reused)
-    ? `${found} is that of an invalid request. If the service refuses a mismatch that way, name it in \`contract.mismatch\``
+    ? `${found} is that of an invalid request. If the service refuses a mismatch that way, ${flag ? `use ${flag}` : "name it in `contract.mismatch`"}`
     : `${found} does not show whether the payloads were compared`;
 }
 

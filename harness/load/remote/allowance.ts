@@ -6,7 +6,7 @@ import { onceFor } from "../../core/once-for.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { Spending } from "../../model/run/spending.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
-import type { Outcome } from "../../model/target/operation.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { Remote } from "../../model/target/remote.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -65,6 +65,21 @@ export class Allowance {
       this.#pause.ms = 0;
       this.#noteId(outcome);
     }
+  }
+
+  /** The rows of the list have no marker, so only the responses tie them to operations. */
+  get keepsResponses(): boolean {
+    return listedOf(this.#meter).traffic !== undefined;
+  }
+
+  /** Keeps a request that has just ended, if the list needs it. A text is the attempt in JSON. */
+  keep(attempt: Attempt | string, outcome: Outcome, tookMicros: number): void {
+    const endedAt = performance.now();
+    listedOf(this.#meter).traffic?.push({
+      attempt: typeof attempt === "string" ? JSON.parse(attempt) : attempt,
+      outcome,
+      ticket: { sentAt: endedAt - tookMicros / 1000, endedAt, isRefused: isThrottled(outcome) },
+    });
   }
 
   spent(secrets: readonly string[]): Spending {

@@ -1,11 +1,14 @@
 /** The list of a running service is slow and shares its rate limit, so a load reads it only after the traffic. */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
 import type { GroundTruthReading } from "../../model/run/event.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Progress } from "../../runner/progress.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
+import { allowanceOf } from "./allowance.ts";
 
 /** Only the judge's thread knows the setups of a load, and it must not fall behind the changes of tables. */
 export function isListed({ groundTruth, setupRows, target }: Stage): boolean {
@@ -24,4 +27,13 @@ export async function listedEffects({ stage, deadline }: PacedLoad, progress: Pr
     quiet: false,
     failure: `Idemproof was still reading the list ${deadline.when}`,
   };
+}
+
+/** A shard knows only its own responses, so it could take the rows of another shard for duplicates. */
+export function checkListWithShards({ target }: Stage, shards: number): void {
+  if (shards > 1 && allowanceOf(target)?.keepsResponses)
+    throw new Failure(
+      "usage",
+      "--effects: no field of the request took a marker, so shards cannot tell their rows apart: write ${operation} into a field of --body that the list shows, or leave out --shard",
+    );
 }

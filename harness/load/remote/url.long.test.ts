@@ -62,3 +62,25 @@ test("a dry run gives the bound and sends nothing", OPTIONS, async ({ expect }) 
   const { report, truth } = await atSandbox("load --max-objects 60 --dry-run", {});
   expect([report.bound.writes, truth.requests]).toEqual([60, 0]);
 });
+
+test.for([
+  ["load --rate 20 --duration 1s", "race"],
+  ["bench --rate 100 --duration 0.6", "always"],
+] as const)(
+  "without a marker, %s tells duplicates from the rows of others",
+  OPTIONS,
+  async ([words, defect], { expect }) => {
+    const options = { hasNoText: true, hasOthers: true, latencyMs: 100 };
+    const [correct, broken] = await Promise.all([atSandbox(words, options), atSandbox(words, { ...options, defect })]);
+    expect(correct.code, correct.output).toBe(0);
+    expect([broken.code, broken.output]).toEqual([1, expect.stringContaining("at-most-one-effect")]);
+  },
+);
+
+test("without a marker, a shard stops before its traffic", OPTIONS, async ({ expect }) => {
+  const { code, output } = await atSandbox(
+    `load --rate 20 --duration 1s --shard 1/2 --start-at ${new Date(Date.now() + 240_000).toISOString()}`,
+    { hasNoText: true },
+  );
+  expect([code, output]).toEqual([2, expect.stringContaining("shards cannot tell their rows apart")]);
+});

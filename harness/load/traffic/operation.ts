@@ -144,6 +144,7 @@ export class Operation {
     const caller = own?.caller ?? measured.caller;
     const probe = this.#sent === 0 && this.step !== null ? meter.recovery?.probe(this.begunAt) : undefined;
     let attemptId = "";
+    let text = "";
     let attempt: Attempt | undefined;
     let held: HeldAttempt | undefined;
     let headers: Headers = {};
@@ -170,6 +171,7 @@ export class Operation {
         }
         const written = requests.write(this.mixed, kind, replica, this.names);
         attemptId = written.id;
+        text = written.text;
         announceObject(stage, this.mixed.name, written.request.body);
         from = stage.now();
         if (plain !== null && this.#sent === 1 && this.step !== null) held = plain.hold(written, this.names, from);
@@ -182,6 +184,7 @@ export class Operation {
     let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
     remote?.land(outcome, this.log, { ticket, isAlone: this.#sent === 1, isSuccess: result === "success" });
     if (attemptId !== "") {
+      remote?.allowance.keep(attempt ?? text, outcome, at - from);
       const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
       if (held !== undefined) plain?.end(held, at, recorded, result === "success" && this.#sent === 1);
       else journal.recordText(completedLine(at, attemptId, recorded));

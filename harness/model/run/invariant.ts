@@ -124,7 +124,14 @@ export type Verdict =
   /**
    * `excused`: the user's own configuration leaves nothing to check (no ground truth, or no promise in the contract).
    */
-  | { readonly result: "skip"; readonly reason: string; readonly excused: boolean; readonly kind?: SkipKind };
+  | {
+      readonly result: "skip";
+      readonly reason: string;
+      readonly excused: boolean;
+      /** A repeat would get the same responses. */
+      readonly isLasting?: true;
+      readonly kind?: SkipKind;
+    };
 
 export type Result = Verdict["result"];
 

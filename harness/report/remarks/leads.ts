@@ -44,7 +44,11 @@ function replayedPayloads({ history: { run, scenarios } }: Judgement): readonly 
   const fields = [...new Set(replayed.flatMap(({ field }) => field ?? []))];
   const status = changes.find((one) => one.status >= 400 && one.status < 500)?.status ?? USUAL_MISMATCH;
   const topic = `a used key with another ${fields.join(" or ") || "payload"} got the first response`;
-  return [{ harm: "wrong-answer", topic, fix: `contract.mismatch: [${status}] makes this a failure` }];
+  const promise =
+    run.recipe?.source.kind === "direct"
+      ? "a --contract that requires a refusal, such as stripe-v1,"
+      : `contract.mismatch: [${status}]`;
+  return [{ harm: "wrong-answer", topic, fix: `${promise} makes this a failure` }];
 }
 
 /** The requests that followed a success with its key and another value of `outcome`. */

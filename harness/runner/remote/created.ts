@@ -19,8 +19,16 @@ const TIME = /^\d{4}-\d\d-\d\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
 /** A value without the name of an id must be this long, so that it cannot be equal to another one by chance. */
 export const ID_CHARACTERS_MIN = 8;
 
-/** What the list has shown: where `shownBy` has the id, and the ids of the rows of this run. */
-export const listedOf = onceFor((_: Meter): { idAt?: string; readonly ids: Set<string> } => ({ ids: new Set() }));
+interface Listed {
+  /** Where `shownBy` has the id. */
+  idAt?: string;
+  /** Of the rows of this run. */
+  readonly ids: Set<string>;
+  /** The requests of a load or a bench, which do not pass the meter. Left out unless the rows lack a marker. */
+  traffic?: Write[];
+}
+
+export const listedOf = onceFor((_: Meter): Listed => ({ ids: new Set() }));
 
 /** The places of a success that may name its object. */
 function shownBy(outcome: Outcome | undefined): unknown {

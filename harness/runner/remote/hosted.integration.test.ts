@@ -63,3 +63,18 @@ live("a part of a list proves a duplicate, and no loss", async () => {
   const [correct, racing] = await Promise.all([runAt(part), runAt({ ...part, defect: "race" })]);
   expect([correct.verdict, correct.failed, racing.failed]).toEqual(["inconclusive", [], ["at-most-one-effect"]]);
 });
+
+live("an optional key passes with a recommendation, and needs no repeat", async () => {
+  const report = await runAt({}, "--contract", "ietf-07", "--only", "missing-key");
+  expect(report.verdict).toBe("pass");
+  expect(JSON.stringify(report)).toContain("missing-key-is-rejected.1");
+  expect(JSON.stringify(report)).not.toContain("could not run");
+});
+
+live("a contract that does not fit gets flags as advice, and no repeat", async () => {
+  const only = ["--only", "other-payload-after-completion,each-field-changed"];
+  const text = JSON.stringify(await runAt({}, "--contract", "stripe-v1", ...only));
+  expect(text).toContain("that way, use --contract ietf-07");
+  expect(text).toContain("other fields in --outcome");
+  expect(text).not.toMatch(/did not help|a further request could exceed/);
+});

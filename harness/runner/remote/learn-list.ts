@@ -15,7 +15,7 @@ import type { Reading } from "../../probes/reading.ts";
 import { isSuccess, type Sent } from "../calibration/plain-request.ts";
 import type { Stage } from "../stage.ts";
 import { ID_CHARACTERS_MIN, idIn, idPointers, listedOf } from "./created.ts";
-import { meterOf } from "./meter.ts";
+import { meterOf, type Write } from "./meter.ts";
 import { listHeaders, onList } from "./open-list.ts";
 import {
   AMOUNT,
@@ -41,7 +41,6 @@ interface Setting {
   readonly stage: Stage;
   readonly list: PagedList;
   readonly send: Send;
-  readonly isRun: boolean;
 }
 
 type Id = Likeness["id"];
@@ -129,16 +128,18 @@ function markedBy(setting: Setting, target: Target, sent: Sent, row: unknown, id
 async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id): Promise<Lesson> {
   const { stage } = setting;
   const why = "no field of the request took a marker";
-  if (!setting.isRun) return { target: stage.target, notes: [`${why}, so --effects was not used: ${ADD_MARKER}`] };
   const keyAt = leavesOf(row).find(({ value }) => value === plain.attempt.key)?.pointer;
   const tagged = keyAt ? undefined : await withOwnAmount(setting, id);
   const { target = stage.target, tag, echoed = echoedIn(row, bodyOf(target), id.inRow) } = tagged ?? {};
   const likeness = { id, echoed, ...(tag && { tag }), ...(keyAt && { keyAt }) };
+  const meter = meterOf(target);
+  const traffic: Write[] = [];
+  if (meter) listedOf(meter).traffic = traffic;
   // The repeats of a replay share one meter.
-  const writes = () => meterOf(target)?.writes.filter(({ attempt }) => attempt.reference.startsWith(stage.runId)) ?? [];
+  const writes = () => meter?.writes.filter(({ attempt }) => attempt.reference.startsWith(stage.runId)) ?? [];
   const how = keyAt ? " and keys" : tag ? `, and by the value ${tag.value} at ${tag.pointer}, which this run sent` : "";
   return {
-    target: withEffects(setting, target, id, id.inRow, (rows) => rowsById(rows, writes(), likeness)),
+    target: withEffects(setting, target, id, id.inRow, (rows) => rowsById(rows, writes(), likeness, traffic)),
     notes: [`${why}, so rows were recognised by their ids${how}`],
   };
 }

@@ -13,7 +13,7 @@ import { DECISIVE, ENDPOINT, outcomeCandidates, withField, withOperation } from 
 
 type Scalar = string | number | boolean;
 
-/** `isRun`: a load and a bench need no outcome, and cannot tie rows to their requests without a marker. */
+/** `isRun`: a load and a bench need no outcome. */
 export async function learnRequest(stage: Stage, opened: PagedList | undefined, isRun: boolean): Promise<Lesson> {
   const { target } = stage;
   const list = target.remote?.list === undefined ? undefined : opened;
@@ -37,7 +37,7 @@ export async function learnRequest(stage: Stage, opened: PagedList | undefined, 
   const found = findsOutcome ? await withOutcome(stage, send, plain) : target;
   const lesson = list
     ? await learnList(
-        { stage: { ...stage, target: found }, list, send, isRun },
+        { stage: { ...stage, target: found }, list, send },
         plain,
         successes[1] ?? (await sendPlain("second")),
       )

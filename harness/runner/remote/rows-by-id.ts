@@ -30,7 +30,14 @@ export const TAG_DISTANCE = { least: 5, most: 95 };
 /** Other scenarios may put so many rows between a row and its duplicate. */
 const NEAR_ROWS = 12;
 
-export function rowsById(listed: readonly unknown[], writes: readonly Write[], likeness: Likeness): Reading {
+/** `traffic`: the requests of a load or a bench. Only their operations are judged, so only they get twins. */
+export function rowsById(
+  listed: readonly unknown[],
+  metered: readonly Write[],
+  likeness: Likeness,
+  traffic: readonly Write[] = [],
+): Reading {
+  const writes = [...metered, ...traffic];
   const { id, echoed, tag, keyAt } = likeness;
   const ownerBy = (textIn: (write: Write) => string | null) =>
     new Map(writes.toReversed().flatMap((one) => (textIn(one) ? [[textIn(one), one.attempt.reference] as const] : [])));
@@ -47,7 +54,8 @@ export function rowsById(listed: readonly unknown[], writes: readonly Write[], l
     (own) => !keyAt && own.some(mayHaveCreated) && own.every((one) => idIn(one, id.inResponse) === ""),
   );
   const isOwnAmount = tag !== undefined && !others.some(({ row }) => isNear(valueAt(row, tag.pointer), tag));
-  if (isOwnAmount) giveToNeighbours(twins.slice(nameless.length), recent, byOperation);
+  const judged = traffic.length > 0 ? grouped(traffic, ({ attempt }) => attempt.reference) : byOperation;
+  if (isOwnAmount) giveToNeighbours(twins.slice(nameless.length), recent, judged);
   const open = twins.filter(({ operation }) => !operation).length;
   const partial = `the list has ${counted(open, "new row")} with the values of the request and an id that no response had. They may be duplicates, or objects of other clients: write \${operation} into a field of --body that the list shows`;
   const rows = all.flatMap((one) => (one.operation ? { operation: one.operation, id: one.id } : []));
@@ -84,9 +92,9 @@ export function echoedIn(row: unknown, request: unknown, idAt: string): readonly
 
 /** The oldest first, from the first row of this run. `operations`: in the order in which they were sent. */
 function sinceFirst<Row extends Owned>(rows: Row[], operations: readonly string[]): Row[] {
-  const turns = rows.flatMap(({ operation }) => (operation ? operations.indexOf(operation) : []));
-  const sorted = (turns[0] ?? 0) > (turns.at(-1) ?? 0) ? rows.toReversed() : rows;
-  return turns.length === 0 ? [] : sorted.slice(sorted.findIndex(({ operation }) => operation));
+  const own = rows.flatMap(({ operation }) => operation || []);
+  const sorted = operations.indexOf(own[0] ?? "") > operations.indexOf(own.at(-1) ?? "") ? rows.toReversed() : rows;
+  return own.length === 0 ? [] : sorted.slice(sorted.findIndex(({ operation }) => operation));
 }
 
 function mayHaveCreated({ outcome }: Write): boolean {

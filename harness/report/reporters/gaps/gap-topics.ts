@@ -79,7 +79,11 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   },
   bail: { topic: "scenarios after the first failure", fix: "run without --bail", rank: RANKS.leftOut },
   "no-time": { topic: "scenarios that had no time left", fix: "raise --budget", rank: RANKS.leftOut },
-  "no-objects": { topic: "scenarios that had no objects left", fix: "raise --max-objects", rank: RANKS.leftOut },
+  "no-objects": {
+    topic: "scenarios beyond the cap, which counts each request that writes",
+    fix: "raise --max-objects",
+    rank: RANKS.leftOut,
+  },
   "rate-limit": {
     topic: "a retry after a 429",
     fix: "run without --rate-limit",
