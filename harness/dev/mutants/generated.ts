@@ -11,6 +11,7 @@ export const GENERATED = "generated";
 
 /** About as many as one written service has mutations. */
 const COUNT = 24;
+const USED_UP = "It ignores keys, but the first request uses up its object, so a repeat is refused.";
 const MAIN = pathToFileURL(join(import.meta.dirname, "..", "shapes", "service", "main.js"));
 const DATABASES = { postgres: "${postgres}", mysql: "${mysql}", sqlite: "${scratch}/app.db" };
 
@@ -42,6 +43,7 @@ for (const [user, amount] of [["alice", 1999], ["bob", 450]])
     does: env.AXES.replaceAll(/,(?!DEFECT)\w+=none/g, ""),
     service: { migrate: "node server.mjs migrate", start: "exec node server.mjs serve", env, answers: {}, effects: [] },
     files: { ...CLIENT, "smoke.mjs": smoke, "server.mjs": `import ${JSON.stringify(MAIN)};\n` },
-    harmless: axes.DEFECT === "none" ? "The service is correct." : undefined,
+    harmless:
+      axes.DEFECT === "none" ? "The service is correct." : axes.DEFECT === "no-keys" && resource ? USED_UP : undefined,
   };
 }

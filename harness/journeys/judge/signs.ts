@@ -39,7 +39,7 @@ export function isLeftLock({ group, trial, clean, difference }: Found): boolean 
 function isRenewedClaim(group: RouteGroup, trial: RouteTrial, difference: StateDifference): boolean {
   const isOfOldKey =
     ["retention", "late-repeat"].includes(trial.end.identity?.family ?? "") &&
-    isExtraRow(difference) &&
+    (isExtraRow(difference) || difference.change.kind === "update") &&
     holdsKey(group, difference);
   return isOfOldKey && writesOnce(group).some(({ expires, place }) => !expires && place !== difference.change.place);
 }

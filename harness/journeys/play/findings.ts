@@ -114,10 +114,14 @@ function faultIn({ steps: [step] }: TrialPlan): string | undefined {
   return step?.do === "fail" ? (step.fault.form ?? step.fault.id) : undefined;
 }
 
-/** A retry is a repeat too. An expired lease, or a fault beside a duplicate, is a race with that duplicate too. */
+/** A retry is a repeat too. An expired lease, a disconnect, or a fault beside a duplicate, is a race with that duplicate too. */
 function contains({ plan, identity: { family, hasDuplicate } }: NamedPlan, part: NamedPlan): boolean {
   if (part.identity.family === "repeat") return !WITHOUT_REPEAT.includes(family);
   const isOfJob = plan.steps.flatMap(membersIn).length === 1;
   if (part.identity.family === "job-race") return family === "lease" && isOfJob;
-  return part.identity.family === "duplicate-race" && (hasDuplicate === true || (family === "lease" && !isOfJob));
+  const isDisconnect = plan.steps.some((step) => step.do === "fail" && step.fault.form === "disconnect");
+  return (
+    part.identity.family === "duplicate-race" &&
+    (hasDuplicate === true || isDisconnect || (family === "lease" && !isOfJob))
+  );
 }

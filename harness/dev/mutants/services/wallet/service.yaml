@@ -23,3 +23,5 @@ harmless:
   swap-1cd8: Both steps are in one transaction, and neither depends on the other.
 unrelated:
   check-41ee: A single payment may exceed the balance.
+missed:
+  swap-f819: A duplicate in flight gets 402 if the first request has emptied the wallet. Without a contract, a run accepts any refusal of such a duplicate.
