@@ -23,6 +23,7 @@ test.for([
   ["wallet", "swap-aa0e", "so its retry was refused"],
   ["job", "condition-4e30", "its finished job ran again"],
   ["job", "condition-93c2", "was refused as if its key were used"],
+  ["keys-go", "key-51cf", "was refused as if its key were used"],
   ["wallet", "key-0469", "two different calls with one key"],
 ] as const)("the mutant %s/%s fails", { tags: ["go", "python"], timeout: 400_000 }, async ([service, id, words]) => {
   const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1 });

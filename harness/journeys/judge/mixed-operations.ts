@@ -57,21 +57,17 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
   };
 }
 
-/** The trial is planned only if that refusal is the one for a used key. */
+/** The trial is planned only if the refusal is the one for a used key, or if the new key could not be stored. */
 function refusedNewKey({ trial }: Comparison): Finding | null {
   const [, second, ...later] = trial.end.responses;
-  if (
-    !hasNewKey(trial) ||
-    second?.reading !== "refusal" ||
-    later.length > 0 ||
-    !second.member.includes(" with another ")
-  )
-    return null;
+  if (!hasNewKey(trial) || second === undefined || later.length > 0) return null;
+  const isRefused = second.reading === "refusal" && second.member.includes(" with another ");
+  if (!isRefused && second.status < 500) return null;
   return {
     kind: "valid-request-refused",
     told: "refusal-after-failure",
     work: "lacking",
-    found: `another payload with a new key gets ${second.status}, as it does with a used key`,
+    found: `a second request with a new key gets ${second.status}, as if that key were used`,
     expected: "a second execution",
   };
 }

@@ -34,11 +34,12 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
   const { name, plays, judge } = run;
   const second = join(route, withNewKey(request, 1));
   const both = await plays.of([name, second]);
+  if (hasLostClaim(route, both)) return [planOf([name, second])];
   if (!judge.runsAgain(run.record(), both.trial)) return ignoredKeyPlans(route, both);
   // The final repeat is the retry of the first operation.
   const retries = sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] });
   // A provider key that is made from the payload or the object merges two operations, such as two equal refunds.
-  const isMerged = mergedIn(both) > 2 * mergedIn(once);
+  const isMerged = both.play.open.length === 0 && mergedIn(both) > 2 * mergedIn(once);
   const [other] = (await otherFieldsOf(route)).requests;
   return [
     ...(isMerged ? [planOf([name, second])] : []),
@@ -74,6 +75,15 @@ async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Pr
   if (withNew.play.open.length === 0 || !endAlike(route, withNew, await plays.of([name, join(route, other)])))
     return [];
   return (await plays.of([other.name, second])).play.open.length === 0 ? [planOf([name, second])] : [];
+}
+
+/** The statement that has stored the first key stores nothing for the new one, and the request ends with a server error. */
+function hasLostClaim({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
+  const { keyRecords = [] } = run.record().restored.evidence ?? {};
+  const claim = points.find(({ at }) => at.kind === "write" && keyRecords.includes(at.place))?.at.statement?.name;
+  const isFruitless =
+    claim !== undefined && points.some(({ at }) => at.kind === "read" && at.statement?.name === claim);
+  return isFruitless && (trial.end.responses[1]?.status ?? 0) >= 500;
 }
 
 async function usesKeys(route: JourneyRoute): Promise<boolean> {

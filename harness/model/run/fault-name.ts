@@ -19,7 +19,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   "write-refused": "a write that the database refuses",
   "sessions-ended": "the end of all database sessions",
   "database-crash": "a crash of the database",
-  "reply-lost": "a lost reply of Redis",
+  "reply-lost": "a lost reply of a store",
   "store-evicts": "an eviction of keys from the store",
   "store-restarts": "a restart of the store",
   "store-fails-over": "a failover of the store",

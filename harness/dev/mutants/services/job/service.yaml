@@ -20,3 +20,5 @@ harmless:
   swallow-0928: The aborted transaction commits nothing, and the job runs again after its lease.
   swallow-2434: The aborted transaction commits nothing, and the job runs again after its lease.
   swap-1708: Both steps are in one transaction, and neither depends on the other.
+missed:
+  lock-310d: The harm needs a lease that expires while its owner has locked the row, and a locked row cannot be made older.

@@ -15,3 +15,6 @@ harmless:
   condition-d73a: It deletes more keys, but only expired ones.
   swallow-fbba: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
   swallow-3168: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+missed:
+  swap-54bc: A retry gets 201 with an empty body. Without a contract, a replay may be shorter than the first response.
+  transaction-8a8d: A retry gets 201 with an empty body. Without a contract, a replay may be shorter than the first response.

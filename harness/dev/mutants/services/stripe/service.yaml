@@ -23,3 +23,5 @@ unrelated:
   check-8cfb: A declined card gets 500 in place of 402.
   check-6962: Each refund is also stored as a payment.
   swap-480d: Each refund is also stored as a payment.
+missed:
+  condition-8760: The harm needs one key on two routes, and then a retry of the first request. No trial sends that retry.
