@@ -7,8 +7,8 @@ import type { RouteGroup } from "../model/run/route-group.ts";
 import { TrialTraces } from "../runner/trace/trial-traces.ts";
 import type { RelatedStep } from "../runner/trials/related/group-run.ts";
 import type { TrialTools } from "../runner/trials/trial.ts";
-import { RestorableTarget } from "./play/restorable-target.ts";
-import { type FirstRecording, hearIdleService } from "./record/idle-service.ts";
+import { RestorableTarget } from "./play/service/restorable-target.ts";
+import { type FirstRecording, observeIdleService } from "./record/idle-service.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
 import { playRecipe } from "./trials/chosen-trials.ts";
@@ -22,7 +22,7 @@ import { cellCountOf } from "./trials/schedule/cell-count.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
 import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
 import { JourneyRun } from "./trials/schedule/journey-run.ts";
-import { cureByRestarts } from "./trials/schedule/restart-cure.ts";
+import { recoverByRestarts } from "./trials/schedule/restart-recovery.ts";
 import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { Tiers } from "./trials/schedule/tiers.ts";
@@ -35,7 +35,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
   using traces = new TrialTraces(stage, only?.trials);
   if (first) traces.endIdleTime(first.statements);
-  const { start, restless } = first ?? (await hearIdleService(target, traces));
+  const { start, restless } = first ?? (await observeIdleService(target, traces));
   const choice = new ChosenRoutes(chosen);
   using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RouteGroup[] = [];
@@ -114,7 +114,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
 
 /** Learns what each repeat does, and runs no trial. */
 async function survey(journey: JourneyRun): Promise<void> {
-  await cureByRestarts(journey, await journey.record(() => true));
+  await recoverByRestarts(journey, await journey.record(() => true));
   compareWithSnapshot(journey.routes.values(), journey.file);
 }
 

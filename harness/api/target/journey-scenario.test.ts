@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { isDue, PHASES } from "../../journeys/trials/phases.ts";
+import { isPhaseChosen, PHASES } from "../../journeys/trials/phases.ts";
 import { KEY_SITUATIONS } from "../../model/run/key-checks.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { chosenScenarios } from "./journey-scenario.ts";
 
 const idsOf = async (choice: object) => (await chosenScenarios(choice, {})).map(({ id }) => id);
 const titlesOf = (choice: object) =>
-  PHASES.filter((one) => one.scenarios && isDue(one, { ...choice, headings: [] })).map(({ title }) => title);
+  PHASES.filter((one) => one.scenarios && isPhaseChosen(one, { ...choice, headings: [] })).map(({ title }) => title);
 
 test("each id that selects something on a journey is that of a scenario", async () => {
   const ids = [...PHASES.flatMap(({ scenarios = [] }) => scenarios), ...Object.keys(KEY_SITUATIONS)];

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
 import { readClient } from "../../client/client-file.ts";
-import { URL_VARIABLE } from "../../client/command/client-options.ts";
-import { narrowed, scenarioRunReport } from "../../client/command/client-run.ts";
 import { failingRunner } from "../../client/play/failing-runner.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { CLIENT_INVARIANT_IDS } from "../../model/client/client.ts";
 import { differenceOf } from "../../report/matrix/kill-matrix.ts";
+import { URL_VARIABLE } from "../client/client-options.ts";
+import { narrowed, scenarioRunReport } from "../client/client-run.ts";
 import { writeReports } from "../output/run-reports.ts";
 
 const FOLDER = join(packageRoot, "targets", "clients");

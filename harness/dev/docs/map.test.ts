@@ -15,11 +15,7 @@ test("the map of the harness names every folder", () => {
 
 // The import rules see only the text of an import, in which `../load/` may be a layer or a subfolder.
 test("no folder imports one that stands above it in the map", () => {
-  const rankOf = (path: string): number => {
-    const [folder = "", part] = path.split(sep);
-    // The command of a feature belongs to the command line.
-    return layers.indexOf(part === "command" ? "cli" : folder);
-  };
+  const rankOf = (path: string): number => layers.indexOf(path.split(sep)[0] ?? "");
   const upward = readdirSync(HARNESS, { recursive: true, encoding: "utf8" })
     .filter((path) => /(?<!\.test)\.tsx?$/.test(path) && !path.startsWith(`dev${sep}`))
     .flatMap((path) => {

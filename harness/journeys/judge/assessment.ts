@@ -56,7 +56,10 @@ export function isWrong(assessment: Assessment): boolean {
 
 /** The worst level decides first. Among equals, the shorter sequence explains better. */
 function byDistance(one: Assessment, other: Assessment): number {
-  const ranksOf = (found: Assessment) => [...LEVELS.map((level) => countAt(found, level)), found.clean.sent.length];
+  const ranksOf = (assessment: Assessment) => [
+    ...LEVELS.map((level) => countAt(assessment, level)),
+    assessment.clean.sent.length,
+  ];
   return byRanks(ranksOf(one), ranksOf(other));
 }
 

@@ -26,10 +26,10 @@ export function isListedIn(names: readonly string[], { change, column }: StateDi
 /** A row or a call too many, or a number or a time that has moved further than it should. */
 export function isSurplus(difference: StateDifference): boolean {
   if (difference.side !== "other") return difference.side === "extra";
-  const { change, column, found, due, laterBy } = difference;
+  const { change, column, actual, expected, laterBy } = difference;
   if (laterBy !== undefined) return laterBy > 0;
   const was = Number(change.was?.[column] ?? 0);
-  return isNumeric(found) && isNumeric(due) && Math.abs(Number(found) - was) > Math.abs(Number(due) - was);
+  return isNumeric(actual) && isNumeric(expected) && Math.abs(Number(actual) - was) > Math.abs(Number(expected) - was);
 }
 
 export function isExtraRow({ side, change }: StateDifference): boolean {

@@ -21,11 +21,11 @@ const [PAID, DECLINED] = [[payment("paid"), stock("45")], [payment("declined")]]
 function fails(
   form: FaultForm,
   statuses: [number, number],
-  found: readonly StateChange[],
+  actual: readonly StateChange[],
   end: NonNullable<RouteSketch["end"]>,
 ) {
   const fault = { id: "call-failed", form, member: "POST /pay #1", place: call.place } as const;
-  const changes = { once: [call, ...PAID], found };
+  const changes = { once: [call, ...PAID], found: actual };
   return (
     reportOfRoutes([{ route: "POST /pay", statuses, changes, end, trial: { kind: "fault", fault } }]).verdict === "fail"
   );
@@ -40,13 +40,13 @@ test.each<[string, [number, number], readonly StateChange[], boolean]>([
   ["is replayed as a success", [402, 201], DECLINED, true],
   ["gives the stock back on each retry", [402, 402], [...DECLINED, stock("55")], true],
   ["is followed by two charges", [503, 201], [call, { ...call }, ...PAID], true],
-])("a decline that %s", (_, statuses, found, isWrong) => {
-  expect(fails("decline", statuses, found, { decline: { changes: DECLINED, isTold: false } })).toBe(isWrong);
+])("a decline that %s", (_, statuses, actual, isWrong) => {
+  expect(fails("decline", statuses, actual, { decline: { changes: DECLINED, isTold: false } })).toBe(isWrong);
 });
 
 test("a job that gives up fails only with a call too many, or with a silent loss that its owner forbids", () => {
-  const after = (found: readonly StateChange[], isTold: boolean, isStrict?: true) =>
-    fails("outage", [202, 202], found, { deadJob: { isTold }, ...(isStrict && { isStrict }) });
+  const after = (actual: readonly StateChange[], isTold: boolean, isStrict?: true) =>
+    fails("outage", [202, 202], actual, { deadJob: { isTold }, ...(isStrict && { isStrict }) });
   expect([after([], false), after([], true, true), after([call], false, true)]).toEqual([false, false, false]);
   expect([after([], false, true), after([call, { ...call }], false)]).toEqual([true, true]);
 });

@@ -45,8 +45,8 @@ function isDeclineHandled({ group, trial, differences }: Comparison): boolean {
 /** A service that overlooks a decline lacks only what it copies from the provider's response, such as an id. */
 function showsDecline(difference: StateDifference): boolean {
   if (difference.side !== "other") return difference.change.kind !== "call";
-  const { found, due } = difference;
-  return found === null ? due === "<today>" : !/^(\[|<new id>)/.test(due ?? "");
+  const { actual, expected } = difference;
+  return actual === null ? expected === "<today>" : !/^(\[|<new id>)/.test(expected ?? "");
 }
 
 /** Such as a stock that each retry gives back. */
@@ -58,7 +58,7 @@ function movedByRetries({ group, trial }: Comparison): readonly StateDifference[
     sites.includes(siteOfDifference(one)) && !isListedIn(group.rules.ignore, one);
   // A job may give back what the first try has reserved.
   const isUndone = (one: StateDifference): boolean =>
-    one.side === "other" && one.found === one.change.was?.[one.column];
+    one.side === "other" && one.actual === one.change.was?.[one.column];
   return differencesBetween(changes, decline.changes, varyingIn(group, trial)).filter(
     (one) => isOtherNumber(group, one) && counts(one) && !isUndone(one),
   );

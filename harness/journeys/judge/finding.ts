@@ -7,7 +7,7 @@ export interface Finding {
   /** For the ledger: what the client believes, and how the work compares with one execution. */
   readonly told: Told;
   readonly work: keyof typeof WEIGHTS;
-  readonly found: string;
+  readonly actual: string;
   readonly expected: string;
   /** The field of a replay that has another amount. */
   readonly field?: string;

@@ -39,8 +39,8 @@ const journeyJudge: JourneyJudge = {
     return response?.level === "failure" ? response.told : "success";
   },
   proof(group, trial, harm) {
-    const found = assessmentsOf(group).get(trial);
-    return found && routeProof(group, trial, found, harm);
+    const assessment = assessmentsOf(group).get(trial);
+    return assessment && routeProof(group, trial, assessment, harm);
   },
   obstacles: (group) => [
     ...routeObstacles(group),

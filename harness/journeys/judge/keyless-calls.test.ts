@@ -56,10 +56,10 @@ test.each([
   [1, "fail"],
   [2, "pass"],
 ])("two users with one key and %i charges give the state %s", (calls, state) => {
-  const found = changes(CHARGES, calls, 2);
+  const actual = changes(CHARGES, calls, 2);
   const end = { isSecondPlay: true, expects: [["A"], ["A", "B"], ["A", "C"]] };
-  const clean = { A201: changes(CHARGES, 1), "A201 B201": found, "A201 C201": changes(CHARGES, 2, 2) };
+  const clean = { A201: changes(CHARGES, 1), "A201 B201": actual, "A201 C201": changes(CHARGES, 2, 2) };
   expect(
-    trialResults(group(clean, KEYED, [played("A201 B201", found, { kind: "variation" }, end)]))[0]?.[1].state,
+    trialResults(group(clean, KEYED, [played("A201 B201", actual, { kind: "variation" }, end)]))[0]?.[1].state,
   ).toBe(state);
 });

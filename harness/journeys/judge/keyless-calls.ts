@@ -4,10 +4,10 @@ import { moneyIn } from "./roles/calls.ts";
 import { mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
 
-type Found = Comparison & { readonly difference: StateDifference };
+type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 /** No check is atomic with the call, so the paused owner makes it after its successor has. Each pause explains one. */
-export function isCallOfPausedOwner({ group, trial, difference, differences }: Found): boolean {
+export function isCallOfPausedOwner({ group, trial, difference, differences }: DifferenceContext): boolean {
   const { place } = difference.change;
   if (difference.side !== "extra" || group.restored.keylessCalls?.[place] === undefined) return false;
   const extra = differences.filter(({ side, change }) => side === "extra" && change.place === place);
@@ -15,26 +15,26 @@ export function isCallOfPausedOwner({ group, trial, difference, differences }: F
 }
 
 /** `ignoresKeys` alone permits no second charge. */
-export function isSecondCharge(found: Found): boolean {
-  const { group, difference, clean } = found;
+export function isSecondCharge(context: DifferenceContext): boolean {
+  const { group, difference, clean } = context;
   const isSecond =
     difference.side === "extra" && clean.end.changes.some(({ place }) => place === difference.change.place);
-  return isSecond && isTolerated(found) && !isAnswered(found) && moneyIn(group, difference) === "moved";
+  return isSecond && isTolerated(context) && !isAnswered(context) && moneyIn(group, difference) === "moved";
 }
 
 /** `atMostOnce` answers for a call that only names an amount, such as a receipt. */
-export function mayMoveMoney(found: Found): boolean {
-  const money = isTolerated(found) ? moneyIn(found.group, found.difference) : undefined;
-  return money === "moved" || (money === "named" && !isAnswered(found));
+export function mayMoveMoney(context: DifferenceContext): boolean {
+  const money = isTolerated(context) ? moneyIn(context.group, context.difference) : undefined;
+  return money === "moved" || (money === "named" && !isAnswered(context));
 }
 
 /** The file lets a fault repeat or lose it. An older history gave such a trial no second play, so it keeps its note. */
-function isTolerated(found: Found): boolean {
-  const { change, side } = found.difference;
-  const isKeyless = found.group.restored.keylessCalls?.[change.place] !== undefined;
-  return isKeyless && mayBeLostOrRepeated(found) === (side === "extra" ? "repeat" : "lose");
+function isTolerated(context: DifferenceContext): boolean {
+  const { change, side } = context.difference;
+  const isKeyless = context.group.restored.keylessCalls?.[change.place] !== undefined;
+  return isKeyless && mayBeLostOrRepeated(context) === (side === "extra" ? "repeat" : "lose");
 }
 
-function isAnswered({ group, difference }: Found): boolean {
+function isAnswered({ group, difference }: DifferenceContext): boolean {
   return group.restored.keylessCalls?.[difference.change.place]?.atMostOnce !== undefined;
 }

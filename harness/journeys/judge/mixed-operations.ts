@@ -33,7 +33,7 @@ function mismatchedCall({ group, trial }: Comparison): Finding | null {
     kind: "shared-provider-key",
     told: "success",
     work: "lacking",
-    found: `two different calls to ${site} have one key, so the provider refuses the second`,
+    actual: `two different calls to ${site} have one key, so the provider refuses the second`,
     expected: "a key of its own for each call",
   };
 }
@@ -42,8 +42,8 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
   const { group, trial } = comparison;
   const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
   if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
-  const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((due) =>
-    differencesBetween(trial.end.changes, due, varyingIn(group, trial)).every(
+  const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((expected) =>
+    differencesBetween(trial.end.changes, expected, varyingIn(group, trial)).every(
       (one) => roleOf(group, one) ?? (isOfEachTry(group, one.change.place) && likenessOf(one, comparison)),
     ),
   );
@@ -52,7 +52,7 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
     kind: "not-refused",
     told: "success",
     work: "lacking",
-    found: `a different request with a ${hasNewKey(trial) ? "new" : "used"} key gets a success, and is not executed`,
+    actual: `a different request with a ${hasNewKey(trial) ? "new" : "used"} key gets a success, and is not executed`,
     expected: hasNewKey(trial) ? "a second execution" : "a refusal",
   };
 }
@@ -67,7 +67,7 @@ function refusedNewKey({ trial }: Comparison): Finding | null {
     kind: "valid-request-refused",
     told: "refusal-after-failure",
     work: "lacking",
-    found: `a second request with a new key gets ${second.status}, as if that key were used`,
+    actual: `a second request with a new key gets ${second.status}, as if that key were used`,
     expected: "a second execution",
   };
 }
@@ -75,17 +75,18 @@ function refusedNewKey({ trial }: Comparison): Finding | null {
 /** The third sequence of such a trial has the second user with a key of their own. */
 function sharedProviderKey({ group, trial }: Comparison): Finding | null {
   const [, , withOwnKey] = trial.end.expects ?? [];
-  const due = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
-  const countIn = (changes: typeof due, site: string): number => changes.filter(({ place }) => place === site).length;
-  const lost = due.find(
-    ({ kind, place }) => kind === "call" && countIn(trial.end.changes, place) < countIn(due, place),
+  const expected = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
+  const countIn = (changes: typeof expected, site: string): number =>
+    changes.filter(({ place }) => place === site).length;
+  const lost = expected.find(
+    ({ kind, place }) => kind === "call" && countIn(trial.end.changes, place) < countIn(expected, place),
   );
   if (lost === undefined) return null;
   return {
     kind: "shared-provider-key",
     told: trial.end.responses.at(-1)?.reading === "success" ? "success" : "refusal-after-failure",
     work: "lacking",
-    found: `two users send the same key, and ${lost.place} takes effect only for the first`,
+    actual: `two users send the same key, and ${lost.place} takes effect only for the first`,
     expected: "one effect at the provider for each user",
   };
 }
@@ -111,7 +112,7 @@ function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
     kind: "shared-provider-key",
     told: "success",
     work: "lacking",
-    found: `two requests with different keys are both booked, and ${lost.change.place} takes effect only for the first`,
+    actual: `two requests with different keys are both booked, and ${lost.change.place} takes effect only for the first`,
     expected: "one effect at the provider for each booking",
   };
 }
@@ -136,7 +137,7 @@ function resultOfOtherOperation({ group, trial }: Comparison): Finding | null {
     kind: "several-results",
     told: "success-and-refusal",
     work: "equal",
-    found: `a retry gets the result of ${isOfUsers ? "another user with the same key" : "a request with another key"}`,
+    actual: `a retry gets the result of ${isOfUsers ? "another user with the same key" : "a request with another key"}`,
     expected: isOfUsers ? "the user's own result" : "its own result",
   };
 }

@@ -32,12 +32,12 @@ const on = (route: RouteGroup, ...trials: RouteTrial[]) => trials.map((trial): C
 const under = (trial: RouteTrial, ...routes: RouteGroup[]) => routes.map((route): Case => [route, trial]);
 
 /** The changes of A alone, of B alone, of both in their order, and of B before A. */
-function reordered(first: Changes, second: Changes, both: Changes, found: Changes, rules = {}): Case {
+function reordered(first: Changes, second: Changes, both: Changes, actual: Changes, rules = {}): Case {
   const route = group(
     { A200: first, B200: second, "A200 B200": both },
     { ...seen(), onceBy: { A: "event", B: "event" } },
   );
-  return [ruled(route, rules), played("B200 A200", found, { kind: "order" }, { expects: [["A", "B"]] })];
+  return [ruled(route, rules), played("B200 A200", actual, { kind: "order" }, { expects: [["A", "B"]] })];
 }
 
 const [paid, refunded] = [set("status", "open", "paid"), set("status", "open", "refunded")];
@@ -182,11 +182,11 @@ test("a replay with another amount is a question, and fails with the answer once
   };
   const levelWith = (replayed: string, facts = {}) => {
     const route = keyed([order()], facts);
-    const found = assess(
+    const assessment = assess(
       { ...route, trials: route.trials.map((one) => withAmounts(one)) },
       withAmounts(repeated([order()]), "a", replayed),
     );
-    return found && levelOf(found);
+    return assessment && levelOf(assessment);
   };
   expect([levelWith("a"), levelWith("b"), levelWith("b", { answer: "once" })]).toEqual([
     "right",
@@ -207,8 +207,8 @@ test("a repeat that deletes a row is a question, also if the first request has m
 
 test("a repeat with an old key may renew its claim, unless that row is its only write", () => {
   const old = played("A201", [expiring()], { kind: "repeat" }, { expects: [[]], identity: { family: "retention" } });
-  const found = [[expiring(), order()], [expiring()]].map((once) =>
+  const actual = [[expiring(), order()], [expiring()]].map((once) =>
     assess(keyed(once, seen({ holdsKey: ["redis:a:*"] })), old),
   );
-  expect(found.map((one) => one && levelOf(one))).toEqual(["note", "failure"]);
+  expect(actual.map((one) => one && levelOf(one))).toEqual(["note", "failure"]);
 });

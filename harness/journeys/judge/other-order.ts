@@ -12,7 +12,7 @@ import { isInbox, isRecord } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
 type Changes = readonly StateChange[];
-type Found = Comparison & { readonly difference: StateDifference };
+type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 /**
  * - `harm`: the late event undoes the early request, or the early one was acknowledged and did nothing.
@@ -23,8 +23,8 @@ type Found = Comparison & { readonly difference: StateDifference };
 type Meaning = "harm" | "doubtful" | "independent" | "plausible";
 
 /** Undefined: the trial keeps the recorded order. */
-export function meaningOfOrder(found: Found): Meaning | undefined {
-  const { group, trial, clean, difference } = found;
+export function meaningOfOrder(context: DifferenceContext): Meaning | undefined {
+  const { group, trial, clean, difference } = context;
   if (trial.kind !== "order") return undefined;
   const [early = [], late = []] = trial.sent.map((member) => cleanOf(group, [member], trial.story)?.end.changes);
   const { place, kind } = difference.change;
@@ -32,8 +32,8 @@ export function meaningOfOrder(found: Found): Meaning | undefined {
     differencesBetween(one, other, varyingIn(group, trial)).some(({ change }) => change.place === place);
   const workOf = (changes: Changes): string =>
     [...new Set(changes.flatMap((one) => (isInbox(group, one.place) ? [] : `${one.kind} ${one.place}`)))].sort().join();
-  const isDropped = workOf(early) === "" && !hasOwnAmount(found, early);
-  if (difference.side === "other" && (isDropped || isUndone(found, early))) return "harm";
+  const isDropped = workOf(early) === "" && !hasOwnAmount(context, early);
+  if (difference.side === "other" && (isDropped || isUndone(context, early))) return "harm";
   if (isRecord(group, difference)) return "plausible";
   const arePeers = !isDropped && workOf(early) === workOf(late);
   const hasEarlyWork = differ(clean.end.changes, late);
@@ -42,14 +42,14 @@ export function meaningOfOrder(found: Found): Meaning | undefined {
   const isEarlyLost = !arePeers && hasEarlyWork && !differ(trial.end.changes, late);
   // Of two buyers of one seat, the second does nothing in either order.
   const isLateLost = (!arePeers || hasEarlyWork) && differ(late, []) && !differ(trial.end.changes, early);
-  if (isEarlyLost || (isLateLost && hasAmount(found))) return "doubtful";
+  if (isEarlyLost || (isLateLost && hasAmount(context))) return "doubtful";
   const isBooking = difference.side === "extra" || (kind === "update" && !arePeers);
   const isExtraCall = kind === "call" && difference.side === "extra" && !arePeers && differ(clean.end.changes, []);
   if (isExtraCall || (isBooking && isSurplus(difference) && movesAmount(group, difference))) return "doubtful";
   return arePeers ? "independent" : "plausible";
 }
 
-function hasAmount({ group, difference }: Found): boolean {
+function hasAmount({ group, difference }: DifferenceContext): boolean {
   if (difference.side !== "other")
     return (
       hasClearQuantity(group, difference) ||
@@ -57,35 +57,37 @@ function hasAmount({ group, difference }: Found): boolean {
     );
   return (
     isOtherNumber(group, difference) &&
-    movesAmount(group, { ...difference, found: difference.due, due: difference.found })
+    movesAmount(group, { ...difference, actual: difference.expected, expected: difference.actual })
   );
 }
 
 function addsUp(difference: StateDifference, alone: readonly Changes[]): boolean {
   if (difference.side !== "other" || difference.change.kind !== "update") return false;
-  const { change, column, due } = difference;
+  const { change, column, expected } = difference;
   const rows = alone.map((all) => all.find(({ place, row }) => place === change.place && row === change.row));
   const [first = NaN, second = NaN] = rows.map((one) => Number(one?.cells[column]));
   const was = Number(rows[0]?.was?.[column]);
   // A version moves by one, and a stale event may rightly leave it.
-  return Math.abs(first + second - was - Number(due)) < SUM_TOLERANCE && [first, second].some((one) => one - was !== 1);
+  return (
+    Math.abs(first + second - was - Number(expected)) < SUM_TOLERANCE && [first, second].some((one) => one - was !== 1)
+  );
 }
 
 /** A row that holds the id of its event may still be the booking. */
-function hasOwnAmount({ group, difference }: Found, early: Changes): boolean {
+function hasOwnAmount({ group, difference }: DifferenceContext, early: Changes): boolean {
   return early.some(
     (change) => change.place === difference.change.place && hasClearQuantity(group, { change, side: "extra" }),
   );
 }
 
 /** The early request alone sets the expected value, and its row no longer has it. */
-function isUndone({ group, trial, difference }: Found, early: Changes): boolean {
+function isUndone({ group, trial, difference }: DifferenceContext, early: Changes): boolean {
   if (difference.side !== "other") return false;
-  const { change, column, due } = difference;
+  const { change, column, expected } = difference;
   // New rows have no identity, so the row of the difference may be that of the other request.
   const isIntact = (row: StateChange): boolean =>
     trial.end.changes.some((one) => differencesBetween([one], [row], varyingIn(group, trial)).length === 0);
   return early.some(
-    (one) => one.place === change.place && one.row === change.row && one.cells[column] === due && !isIntact(one),
+    (one) => one.place === change.place && one.row === change.row && one.cells[column] === expected && !isIntact(one),
   );
 }

@@ -30,9 +30,9 @@ function route(once: Changes, facts: Partial<RouteFacts>, twice = once, trials: 
 
 /** Such as `note log`. */
 function ruling(judged: RouteGroup, trial: RouteTrial): string {
-  const found = assess(judged, trial);
-  const level = found && levelOf(found);
-  return [level, ...new Set(found?.differences.flatMap((one) => (one.level === level ? one.rule : [])))].join(" ");
+  const assessment = assess(judged, trial);
+  const level = assessment && levelOf(assessment);
+  return [level, ...new Set(assessment?.differences.flatMap((one) => (one.level === level ? one.rule : [])))].join(" ");
 }
 
 describe("no name of a table or column lets a defect pass", () => {
@@ -89,8 +89,8 @@ describe("no name of a table or column lets a defect pass", () => {
       for (const [table, column] of words.map((word) => [names.table(word), names.column(word)] as const))
         for (const snapshot of [{}, OLDER, listing(table, `${table}.${column}`)]) {
           const [once, trial, twice] = defect(table, column);
-          const found = ruling(route(once, { ...facts, ...snapshot }, twice), trial);
-          expect(found, `${table}.${column} with ${JSON.stringify(snapshot)}`).toMatch(/^(failure|question)/);
+          const actual = ruling(route(once, { ...facts, ...snapshot }, twice), trial);
+          expect(actual, `${table}.${column} with ${JSON.stringify(snapshot)}`).toMatch(/^(failure|question)/);
         }
   });
 });

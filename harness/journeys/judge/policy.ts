@@ -26,7 +26,7 @@ export interface Rule<Case> {
   readonly when: string;
   /** For a note or a question in a report. */
   readonly because?: string;
-  applies(found: Case): boolean;
+  applies(context: Case): boolean;
 }
 
 export interface Weight {
@@ -51,7 +51,7 @@ export const POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: "Two events do the same kind of work and come in the other order. Neither is lost, undone, or booked twice",
     because: "the events are independent, so the first one may win",
-    applies: (found) => meaningOfOrder(found) === "independent",
+    applies: (context) => meaningOfOrder(context) === "independent",
   },
   {
     id: "sometimes",
@@ -72,14 +72,14 @@ export const POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: "An event comes late, and no request is lost, undone, or booked twice",
     because: "another order of the requests may rightly do that",
-    applies: (found) => meaningOfOrder(found) === "plausible",
+    applies: (context) => meaningOfOrder(context) === "plausible",
   },
   {
     id: "lost-event",
     level: "question",
     when: "In another order, an acknowledged event leaves out a part of its work, or an amount is booked once more",
     because: "another order of the requests may rightly do that",
-    applies: (found) => meaningOfOrder(found) === "doubtful",
+    applies: (context) => meaningOfOrder(context) === "doubtful",
   },
   {
     id: "paused-before-call",
@@ -100,7 +100,7 @@ export const POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: "A record of keys differs, and one more repeat of the request is safe",
     because: "it is a record of keys, and a repeat is still safe",
-    applies: (found) => isOfKeyRecord(found) && wasRepeated(found),
+    applies: (context) => isOfKeyRecord(context) && wasRepeated(context),
   },
   {
     id: "cache",
@@ -142,14 +142,14 @@ export const POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: "A request had no success, the further rows add up to zero, and all else is right",
     because: "the try that failed was booked and reversed",
-    applies: (found) => (!isCall(found) || runsAgain(found)) && isReversed(found, isRecord(found)),
+    applies: (context) => (!isCall(context) || runsAgain(context)) && isReversed(context, isRecord(context)),
   },
   {
     id: "reversed-call",
     level: "question",
     when: "The same for a call, on a route that promises nothing and whose repeat is safe",
     because: "its booking was reversed, but the call was made",
-    applies: (found) => isCall(found) && !promisesOnce(found.group) && isReversed(found, isRecord(found)),
+    applies: (context) => isCall(context) && !promisesOnce(context.group) && isReversed(context, isRecord(context)),
   },
   {
     id: "second-charge",
@@ -169,14 +169,14 @@ export const POLICY: readonly Rule<Case>[] = [
     level: "note",
     when: "A fault repeats a call to SMTP or to a dependency with `ignoresKeys`, or loses one with `atMostOnce`",
     because: "the dependency takes no key",
-    applies: (found) => mayBeLostOrRepeated(found) === (found.difference.side === "extra" ? "repeat" : "lose"),
+    applies: (context) => mayBeLostOrRepeated(context) === (context.difference.side === "extra" ? "repeat" : "lose"),
   },
   {
     id: "lost-call",
     level: "question",
     when: "A fault loses a call that it may only repeat",
     because: "it may be sent on a best-effort basis",
-    applies: (found) => found.difference.side === "missing" && mayBeLostOrRepeated(found) !== undefined,
+    applies: (context) => context.difference.side === "missing" && mayBeLostOrRepeated(context) !== undefined,
   },
   {
     id: "healed",
@@ -196,7 +196,7 @@ export const POLICY: readonly Rule<Case>[] = [
     id: "unclear-call",
     level: "question",
     when: "An extra call may be a verification or a notice of an error",
-    applies: (found) => isCall(found) && found.likeness !== undefined,
+    applies: (context) => isCall(context) && context.likeness !== undefined,
   },
   {
     id: "installer",
@@ -223,13 +223,13 @@ export const POLICY: readonly Rule<Case>[] = [
     id: "older-snapshot",
     level: "note",
     when: 'It looks like a record, has no quantity, no request promises "once", and the snapshot has no `logs` line',
-    applies: (found) => isOlder(found) && isLikeHarmlessRecord(found),
+    applies: (context) => isOlder(context) && isLikeHarmlessRecord(context),
   },
   {
     id: "quantity",
     level: "failure",
     when: "It looks like a record, but a number that moves by more than one is wrong, or a row with a quantity is there twice although a repeat adds none",
-    applies: (found) => found.likeness !== undefined && isWrongQuantity(found),
+    applies: (context) => context.likeness !== undefined && isWrongQuantity(context),
   },
   {
     id: "may-be-record",
@@ -247,13 +247,13 @@ export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record", "lost-
 export const OF_WHOLE_ROUTE = ["installer", "copied-session"];
 
 export function weightOf(difference: StateDifference, comparison: Comparison): Weight {
-  const found = caseOf(difference, comparison);
-  const { level, rule, because = found.likeness } = decided(POLICY, found);
+  const context = caseOf(difference, comparison);
+  const { level, rule, because = context.likeness } = decided(POLICY, context);
   return { level, rule, because };
 }
 
-export function decided<Found>(rules: readonly Rule<Found>[], found: Found): Weight {
-  const rule = rules.find((one) => one.applies(found));
+export function decided<Context>(rules: readonly Rule<Context>[], context: Context): Weight {
+  const rule = rules.find((one) => one.applies(context));
   if (rule === undefined) throw new Error("the last rule of a policy must always apply");
   return { level: rule.level, rule: rule.id, because: rule.because };
 }
@@ -268,10 +268,10 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
 /** Each such difference gets a rule of its own, so it does not hide a reversal. */
 function isRecord(comparison: Comparison): (difference: StateDifference) => boolean {
   return (difference) => {
-    const found = caseOf(difference, comparison);
-    const isGuessed = found.likeness !== undefined && !hasClearQuantity(found.group, difference);
-    const recordsTry = isMarkOfRetry(found) || isFailedTry(found);
-    return found.role !== undefined || isGuessed || recordsTry;
+    const context = caseOf(difference, comparison);
+    const isGuessed = context.likeness !== undefined && !hasClearQuantity(context.group, difference);
+    const recordsTry = isMarkOfRetry(context) || isFailedTry(context);
+    return context.role !== undefined || isGuessed || recordsTry;
   };
 }
 

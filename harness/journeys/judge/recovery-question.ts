@@ -6,7 +6,7 @@ import { assessmentsOf } from "./route-tallies.ts";
 
 /** Such as `after POST /orders with a kill, the work stays unfinished in jobs`. */
 function unfinishedWorkOf(group: RouteGroup): string | undefined {
-  const [trial] = [...assessmentsOf(group)].find(([{ end }, found]) => end.storedIn && isWrong(found)) ?? [];
+  const [trial] = [...assessmentsOf(group)].find(([{ end }, assessment]) => end.storedIn && isWrong(assessment)) ?? [];
   return trial && `after ${trial.words}, the work stays unfinished in ${trial.end.storedIn}`;
 }
 

@@ -16,7 +16,10 @@ import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
 export function questionedRepeat(group: RouteGroup): StateDifference | undefined {
   const { restored, rules } = group;
   if (!isUnanswered(group)) return undefined;
-  if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
+  if (
+    restored.wasSafe &&
+    [...assessmentsOf(group)].some(([{ end }, assessment]) => end.isSecondPlay && isWrong(assessment))
+  )
     return undefined;
   const again = byHarm(group, writesOfRepeat(group)).filter(
     (one) => !isListedIn(rules.ignore, one) && !isRecord(group, one) && !doubtAboutCall(group, one),

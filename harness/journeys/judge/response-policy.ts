@@ -31,25 +31,25 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "refused-retry",
     level: "note",
     when: "After a fault, a request that promises nothing gets a 4xx for good, with all of its work or none",
-    applies: (found) => hasAllWorkOrNone(found) && !isBroken(found) && !promisesOnce(found.group),
+    applies: (context) => hasAllWorkOrNone(context) && !isBroken(context) && !promisesOnce(context.group),
   },
   {
     id: "stored-failure",
     level: "note",
     when: "After a fault other than a 429, each retry gets a stored failure that is no 409 or 5xx. It is no event, and moved no number and made no call",
-    applies: (found) => isUndone(found) && isStoredFailure(found) && found.trial.fault?.form !== "throttle",
+    applies: (context) => isUndone(context) && isStoredFailure(context) && context.trial.fault?.form !== "throttle",
   },
   {
     id: "healed-refusal",
     level: "note",
     when: "After a fault, each retry is refused, and a later webhook or scheduled run completes the work",
-    applies: (found) => isUndone(found) && found.trial.end.healedBy !== undefined,
+    applies: (context) => isUndone(context) && context.trial.end.healedBy !== undefined,
   },
   {
     id: "two-deletes",
     level: "note",
     when: "Two requests of one DELETE route both succeed, and the state is right",
-    applies: (found) => found.kind === "extra-effect" && found.isRight && hasOnlyOwnDeletes(found),
+    applies: (context) => context.kind === "extra-effect" && context.isRight && hasOnlyOwnDeletes(context),
   },
   {
     id: "server-error",
@@ -61,7 +61,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "asked-route",
     level: "note",
     when: "The state is wrong too, and the rule `installer` or `copied-session` asks about it",
-    applies: (found) => found.differences.some((one) => OF_WHOLE_ROUTE.includes(weightOf(one, found).rule)),
+    applies: (context) => context.differences.some((one) => OF_WHOLE_ROUTE.includes(weightOf(one, context).rule)),
   },
   {
     id: "other-amount",
@@ -72,8 +72,8 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   { id: "response", level: "failure", when: "Any other response", applies: () => true },
 ];
 
-function hasAllWorkOrNone(found: Case): boolean {
-  return found.kind === "refused-despite-effect" || (isUndone(found) && leftBy(found).length === 0);
+function hasAllWorkOrNone(context: Case): boolean {
+  return context.kind === "refused-despite-effect" || (isUndone(context) && leftBy(context).length === 0);
 }
 
 function hasOnlyOwnDeletes({ trial, group: { restored } }: Case): boolean {
@@ -89,10 +89,10 @@ function isBroken({ trial }: Case): boolean {
   return status === 0 || status >= 500;
 }
 
-function isStoredFailure(found: Case): boolean {
-  const { group, trial } = found;
-  const isFinal = !isBroken(found) && trial.end.responses.at(-1)?.status !== 409;
-  const hasEffect = leftBy(found).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
+function isStoredFailure(context: Case): boolean {
+  const { group, trial } = context;
+  const isFinal = !isBroken(context) && trial.end.responses.at(-1)?.status !== 409;
+  const hasEffect = leftBy(context).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
   const storesOnlyFailure = trial.end.changes.some(saysFailed) && !hasEffect;
   return isFinal && group.restored.onceBy[group.name] !== "event" && storesOnlyFailure;
 }

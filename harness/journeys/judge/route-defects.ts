@@ -22,8 +22,8 @@ export function isProved(group: RouteGroup): boolean {
 /** Undefined: the defect does not fit the write, or is at most a note. */
 export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDifference, defect: Defect) {
   const trial = planted(group, victim, write, defect);
-  const found = trial && assess(group, trial);
-  const level = found && levelOf(found);
+  const assessment = trial && assess(group, trial);
+  const level = assessment && levelOf(assessment);
   return level === "failure" ? "fails" : level === "question" ? "asks" : undefined;
 }
 
@@ -45,13 +45,13 @@ export function writesBySite(group: RouteGroup): readonly StateDifference[] {
 
 /** The races of the request with itself that ended right, each with its changes after its jobs. */
 export function victimsIn(group: RouteGroup): readonly RouteTrial[] {
-  return [...assessmentsOf(group)].flatMap(([trial, found]) => {
+  return [...assessmentsOf(group)].flatMap(([trial, assessment]) => {
     const readings = trial.end.responses.map(({ reading }) => reading);
     const isDuplicate = readings.length > 1 && new Set(trial.sent).size === 1;
     const isOwnRace = isDuplicate && !trial.fault && !trial.story;
     const isOpen = readings.includes("unknown") && !promisesOnce(group);
-    const hasEndedRight = readings.includes("success") && !isOpen && !isWrong(found);
-    return isOwnRace && hasEndedRight ? { ...trial, end: { ...trial.end, changes: found.clean.end.changes } } : [];
+    const hasEndedRight = readings.includes("success") && !isOpen && !isWrong(assessment);
+    return isOwnRace && hasEndedRight ? { ...trial, end: { ...trial.end, changes: assessment.clean.end.changes } } : [];
   });
 }
 

@@ -25,28 +25,28 @@ export const routeJudge: RouteJudge = {
 
 export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
   const sequences = sequencesFor(group, trial);
-  const found = assess(group, trial);
-  if (found === undefined) {
+  const assessment = assess(group, trial);
+  if (assessment === undefined) {
     const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
     return { level: "failure", sites: [], places: [], wrong: [], ...traits, sequences, nearest: [] };
   }
-  const level = levelOf(found);
-  const ofLevel = found.differences.filter((one) => one.level === level);
+  const level = levelOf(assessment);
+  const ofLevel = assessment.differences.filter((one) => one.level === level);
   const worst = ofLevel.map(({ difference }) => difference);
   const sites = worst.map(
     (one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one).replace(IN_DOCUMENT, "$1")}`,
   );
   return {
     level,
-    sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
+    sites: [...new Set([...sites, ...(assessment.response?.level === level ? [assessment.response.kind] : [])])].sort(),
     places: [...new Set(worst.map(({ change }) => change.place))],
-    wrong: wrongPlacesOf(found),
+    wrong: wrongPlacesOf(assessment),
     hasSurplus: worst.some(isSurplus),
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
-    isFinal: level === "failure" && hasOnlyExtraCalls(found, worst),
+    isFinal: level === "failure" && hasOnlyExtraCalls(assessment, worst),
     needsRepeat: level === "question" && ofLevel.length > 0 && ofLevel.every(({ rule }) => rule === "key-unproved"),
     sequences,
-    nearest: found.clean.sent,
+    nearest: assessment.clean.sent,
   };
 }
 
@@ -57,8 +57,11 @@ function hasOnlyExtraCalls({ response, clean }: Assessment, worst: readonly Stat
 
 /** A write that is only in question gets that question from the trial of the repeat. */
 function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
-  const found = besideOneRequest(group, twice);
-  return found !== undefined && levelOf(found.response?.field ? { ...found, response: null } : found) === "failure";
+  const assessment = besideOneRequest(group, twice);
+  return (
+    assessment !== undefined &&
+    levelOf(assessment.response?.field ? { ...assessment, response: null } : assessment) === "failure"
+  );
 }
 
 /** A copy of the request in a log or beside its key is no other effect. */

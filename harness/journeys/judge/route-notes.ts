@@ -32,9 +32,9 @@ export function recordsOfRepeat(group: RouteGroup): readonly string[] {
 
 /** Differences that fail nothing, each with its reason. */
 export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", string[]> {
-  const all = [...assessmentsOf(group)].flatMap(([{ words }, found]) => {
-    if (isWrong(found)) return [];
-    const { differences, response } = found;
+  const all = [...assessmentsOf(group)].flatMap(([{ words }, assessment]) => {
+    if (isWrong(assessment)) return [];
+    const { differences, response } = assessment;
     return [
       ...differences.map(({ difference, because, rule }) => ({
         topic: `${difference.change.place} ${because}`,
@@ -44,7 +44,7 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
             ? `even a refused request writes ${siteOfDifference(difference)}, so a difference there fails nothing (rule ${rule})`
             : `after ${words}, ${differenceInWords(difference)}: ${because} (rule ${rule})`,
       })),
-      ...(response ? [{ topic: response.kind, text: `after ${words}, ${response.found}` }] : []),
+      ...(response ? [{ topic: response.kind, text: `after ${words}, ${response.actual}` }] : []),
     ];
   });
   const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
@@ -64,12 +64,12 @@ function halfDone(group: RouteGroup): readonly string[] {
   const rowsIn = (changes: RouteGroup["trials"][number]["end"]["changes"] = []): number =>
     changes.filter(({ kind, place }) => kinds.includes(kind) && (kind === "delete" || !isInbox(group, place))).length;
   const { changes, beforeJobs = changes } = cleanOf(group, [group.name])?.end ?? {};
-  const due = rowsIn(beforeJobs);
+  const expected = rowsIn(beforeJobs);
   const trial = group.trials.find(
-    ({ end, fault }) => fault && rowsIn(end.beforeRetry) > 0 && rowsIn(end.beforeRetry) < due,
+    ({ end, fault }) => fault && rowsIn(end.beforeRetry) > 0 && rowsIn(end.beforeRetry) < expected,
   );
   if (trial === undefined) return [];
   return [
-    `after ${trial.words}, the client gets an error, but ${rowsIn(trial.end.beforeRetry)} of ${due} rows are deleted or changed. The work stays half done until a retry`,
+    `after ${trial.words}, the client gets an error, but ${rowsIn(trial.end.beforeRetry)} of ${expected} rows are deleted or changed. The work stays half done until a retry`,
   ];
 }

@@ -18,36 +18,36 @@ import { doubtAboutCall } from "./roles/calls.ts";
 /** Of all trials but the clean ones. */
 export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial, Assessment> => {
   const entries = group.trials.flatMap((trial) => {
-    const found = trial.kind === "clean" ? undefined : assess(group, trial);
-    return found ? [[trial, found] as const] : [];
+    const assessment = trial.kind === "clean" ? undefined : assess(group, trial);
+    return assessment ? [[trial, assessment] as const] : [];
   });
   return new Map(entries);
 });
 
 /** A trial that looks wrong counts only in its second play, and only if no slow poll or sweep may still repair it. */
 export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial, Assessment])[] {
-  return [...assessmentsOf(group)].flatMap(([trial, found]) => {
+  return [...assessmentsOf(group)].flatMap(([trial, assessment]) => {
     const { isSecondPlay, slowPoll, storedIn } = trial.end;
     const isConfirmed = isSecondPlay && !slowPoll && !storedIn;
-    if (!isWrong(found) || isConfirmed) return [[trial, found] as const];
-    const asked = isSecondPlay ? undefined : askedInstead(group, trial, found);
+    if (!isWrong(assessment) || isConfirmed) return [[trial, assessment] as const];
+    const asked = isSecondPlay ? undefined : askedInstead(group, trial, assessment);
     return asked ? [[trial, asked] as const] : [];
   });
 }
 
 /** By marker. */
 export function routeTallies(group: RouteGroup): readonly (readonly [string, readonly Tally[]])[] {
-  return countedTrials(group).map(([trial, found]) => [trial.reference, talliesOf(group, trial, found)]);
+  return countedTrials(group).map(([trial, assessment]) => [trial.reference, talliesOf(group, trial, assessment)]);
 }
 
 /** An older history has no second play for what was a note then, so that can only become a question. */
-function askedInstead(group: RouteGroup, trial: RouteTrial, found: Assessment): Assessment | undefined {
+function askedInstead(group: RouteGroup, trial: RouteTrial, assessment: Assessment): Assessment | undefined {
   const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
   if (group.restored.evidence !== undefined || wasPlayedAgain) return undefined;
-  const weighty = found.differences.filter(({ level }) => level !== "note");
-  if (found.response?.level === "failure" || !weighty.every(({ rule }) => FORMER_NOTES.includes(rule)))
+  const weighty = assessment.differences.filter(({ level }) => level !== "note");
+  if (assessment.response?.level === "failure" || !weighty.every(({ rule }) => FORMER_NOTES.includes(rule)))
     return undefined;
-  return { ...found, differences: weighty.map((one) => ({ ...one, level: "question" })) };
+  return { ...assessment, differences: weighty.map((one) => ({ ...one, level: "question" })) };
 }
 
 export function routeLineOf({ restored: { journey, route } }: RouteGroup, answer: RouteAnswer): string {
@@ -83,11 +83,11 @@ export function choicesAt(group: RouteGroup, difference: StateDifference): Quest
   return [...choices, other];
 }
 
-function talliesOf(group: RouteGroup, trial: RouteTrial, found: Assessment): readonly Tally[] {
-  const { response, differences } = found;
+function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): readonly Tally[] {
+  const { response, differences } = assessment;
   const weighty = differences.filter(({ level }) => level !== "note");
   const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
-  const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, found, first));
+  const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, assessment, first));
   const work = response?.level === "failure" ? response.work : "equal";
   const asked = response?.level === "question" ? [replayTally(group, trial, response.field ?? "")] : [];
   return [...ofState, ...asked, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
@@ -119,8 +119,8 @@ function replayTally(group: RouteGroup, { words }: RouteTrial, field: string): T
   };
 }
 
-function tallyOf(group: RouteGroup, trial: RouteTrial, found: Assessment, weighed: WeighedDifference): Tally {
-  const [{ difference, level, rule, because }, { clean }] = [weighed, found];
+function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, weighed: WeighedDifference): Tally {
+  const [{ difference, level, rule, because }, { clean }] = [weighed, assessment];
   const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
   // Beside a sequence that did nothing, what is there is a part of one execution.
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
@@ -130,7 +130,7 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, found: Assessment, weighe
     ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
     isProof: level === "failure",
     isMain: false,
-    amounts: { ...amountsOf(difference, found), sent: wordsOf(trial, found), after: clean.words },
+    amounts: { ...amountsOf(difference, assessment), sent: wordsOf(trial, assessment), after: clean.words },
     choices: isOfRoute ? routeChoices(group, because) : choicesAt(group, difference),
   };
 }
@@ -149,8 +149,8 @@ export function wordsOf({ words, end }: RouteTrial, { changes }: Assessment): st
 
 export function amountsOf(difference: StateDifference, { changes, clean }: Assessment) {
   if (difference.side === "other") {
-    const { found, due } = difference;
-    return { what: siteOfDifference(difference), found: valueInWords(found), expected: valueInWords(due) };
+    const { actual, expected } = difference;
+    return { what: siteOfDifference(difference), found: valueInWords(actual), expected: valueInWords(expected) };
   }
   const { kind, place } = difference.change;
   const things = kind === "call" ? "calls to" : kind === "delete" ? "deleted rows in" : "new rows in";

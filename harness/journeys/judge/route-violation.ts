@@ -12,14 +12,14 @@ import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 const OTHERS_NAMED_MAX = 3;
 
 /** `wrong`: the differences that fail it, the worst first. `kept`: where a try that did no work has written. */
-export function factsOfFailure(group: RouteGroup, trial: RouteTrial, found: Assessment) {
-  const { clean, differences } = found;
-  const response = found.response?.level === "failure" ? found.response : null;
+export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment: Assessment) {
+  const { clean, differences } = assessment;
+  const response = assessment.response?.level === "failure" ? assessment.response : null;
   const [worst, ...others] = byHarm(
     group,
     differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
   );
-  const state = worst && amountsOf(worst, found);
+  const state = worst && amountsOf(worst, assessment);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
   const { frequency, withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
   const [last] = Object.values(trial.refused);
@@ -34,7 +34,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, found: Asse
     // A held request may block its whole process, so one replica proves nothing about a race.
     needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",
   ].flatMap((text) => text || []);
-  const got = [response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
+  const got = [response?.actual, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
 }
 
@@ -44,12 +44,12 @@ function withoutDelayText({ failed, tries }: { readonly failed: number; readonly
     : `It needs no forced delay: ${failed} of ${tries} plain races showed it`;
 }
 
-export function routeProof(group: RouteGroup, trial: RouteTrial, found: Assessment, harm: Harm): Proof {
-  const { wrong, response, state, got, details } = factsOfFailure(group, trial, found);
+export function routeProof(group: RouteGroup, trial: RouteTrial, assessment: Assessment, harm: Harm): Proof {
+  const { wrong, response, state, got, details } = factsOfFailure(group, trial, assessment);
   const [worst] = wrong;
   const sentences = [
-    `after ${wordsOf(trial, found)}, ${got}`,
-    state && `After ${found.clean.words} it is ${state.expected}`,
+    `after ${wordsOf(trial, assessment)}, ${got}`,
+    state && `After ${assessment.clean.words} it is ${state.expected}`,
     ...regressionIn(group, trial),
     ...details,
   ];
@@ -60,7 +60,7 @@ export function routeProof(group: RouteGroup, trial: RouteTrial, found: Assessme
     kind: response?.kind ?? kind,
     message: sentences.filter(Boolean).join(". "),
     expected: state ? `${state.what}: ${state.expected}` : (response?.expected ?? ""),
-    actual: state ? `${state.what}: ${state.found}` : (response?.found ?? ""),
+    actual: state ? `${state.what}: ${state.found}` : (response?.actual ?? ""),
     markers: [trial.reference],
     ...(mayRecover && { permit: "work.comesBackMs (how long a job may take to repair it)" }),
   };

@@ -114,12 +114,12 @@ test.each([
   "a gap that is %s gives %s beside a right trial, %s alone, and the verdict %s",
   (kind, beside, alone, verdict) => {
     const gaps = [...OTHERS, { situation: "crash", kind, reason: "why" } as const];
-    const found = [right(), right().slice(0, -1)].map((trials) => judged(route([order()], trials, { gaps })));
-    expect(found.map(({ cells }) => cells.find(({ situation }) => situation === "crash")?.state)).toEqual([
+    const actual = [right(), right().slice(0, -1)].map((trials) => judged(route([order()], trials, { gaps })));
+    expect(actual.map(({ cells }) => cells.find(({ situation }) => situation === "crash")?.state)).toEqual([
       beside,
       alone,
     ]);
-    expect(found.map((one) => one.verdict)).toEqual([verdict, verdict]);
+    expect(actual.map((one) => one.verdict)).toEqual([verdict, verdict]);
   },
 );
 

@@ -88,7 +88,7 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
 });
 
 function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evidence {
-  const found = assessmentsOf(group).get(trial);
+  const assessment = assessmentsOf(group).get(trial);
   const statuses = trial.end.responses.map(({ status }) => status || "none").join(", ");
   return {
     ...result,
@@ -97,7 +97,7 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
     trial: {
       name: plainRequests(trial.words),
       result: result.state === "pass" ? "right" : result.state === "fail" ? "failed" : "undecided",
-      detail: [`responses: ${statuses}`, found && findingInWords(found)].filter(Boolean).join("; "),
+      detail: [`responses: ${statuses}`, assessment && findingInWords(assessment)].filter(Boolean).join("; "),
     },
   };
 }

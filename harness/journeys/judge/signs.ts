@@ -9,25 +9,25 @@ import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "
 import { countsTries, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
-type Found = Comparison & { readonly difference: StateDifference };
+type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
-export function isMarkOfRetry({ group, trial, difference }: Found): boolean {
+export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): boolean {
   if (difference.side !== "other" || difference.change.kind !== "insert") return false;
   const owner = countsTries(group, difference);
   const isUndisturbedJob = owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference);
   if (owner === undefined || isUndisturbedJob) return false;
-  const { change, found, due, laterBy } = difference;
+  const { change, actual, expected, laterBy } = difference;
   const isOnlyWrite = isOnlyPlace(group, change.place);
   // One seat that is added to its row again looks like a count of tries.
   if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
-  const isCount = /^\d$/.test(found ?? "") && /^[01]?$/.test(due ?? "") && Number(found) > Number(due);
-  const isError = due === null && found?.startsWith("[") === true;
-  const isLaterTime = laterBy !== undefined || (due === null && found === "<today>");
+  const isCount = /^\d$/.test(actual ?? "") && /^[01]?$/.test(expected ?? "") && Number(actual) > Number(expected);
+  const isError = expected === null && actual?.startsWith("[") === true;
+  const isLaterTime = laterBy !== undefined || (expected === null && actual === "<today>");
   const notesFailure = isError || (owner === "job" && isLaterTime);
   return isCount || (isDisturbed(trial) && notesFailure);
 }
 
-export function isLeftLock({ group, trial, clean, difference }: Found): boolean {
+export function isLeftLock({ group, trial, clean, difference }: DifferenceContext): boolean {
   const { change } = difference;
   const hasTime = change.times !== undefined || Object.values(change.cells).includes("<today>");
   const expires = change.expires || (hasTime && group.restored.evidence?.transient.includes(change.place) === true);
@@ -45,13 +45,13 @@ function isRenewedClaim(group: RouteGroup, trial: RouteTrial, difference: StateD
 }
 
 /** Beside the records, nothing is missing, each balance is right, and the further rows of a table add up to zero. */
-export function isReversed(found: Found, isRecord: (one: StateDifference) => boolean): boolean {
-  const { group, trial, clean, differences } = found;
+export function isReversed(context: DifferenceContext, isRecord: (one: StateDifference) => boolean): boolean {
+  const { group, trial, clean, differences } = context;
   if (trial.end.responses.every(({ reading }) => reading === "success")) return false;
-  if (found.difference.side !== "extra" || differences.some((one) => one.side !== "extra" && !isRecord(one)))
+  if (context.difference.side !== "extra" || differences.some((one) => one.side !== "extra" && !isRecord(one)))
     return false;
   const effects = differences.filter((one) => !isRecord(one));
-  if (!effects.includes(found.difference)) return false;
+  if (!effects.includes(context.difference)) return false;
   const rows = effects.map(({ change }) => change);
   // The two sides of a double entry add up to zero as well, but those of a clean request do so too.
   return rows.some((row) =>
@@ -62,14 +62,14 @@ export function isReversed(found: Found, isRecord: (one: StateDifference) => boo
 }
 
 /** A call without a key cannot commit with a write. After a fault it comes at least once, or at most once. */
-export function mayBeLostOrRepeated({ group, trial, difference }: Found): "repeat" | "lose" | undefined {
+export function mayBeLostOrRepeated({ group, trial, difference }: DifferenceContext): "repeat" | "lose" | undefined {
   return isDisturbed(trial) && difference.side !== "other"
     ? group.restored.faultMay[difference.change.place]
     : undefined;
 }
 
 /** A log gets a row from each try, and a count of tries moves by one. */
-export function isWrongQuantity({ group, trial, difference }: Found): boolean {
+export function isWrongQuantity({ group, trial, difference }: DifferenceContext): boolean {
   const { change, side, column = "" } = difference;
   const isAt = (one: { readonly place: string }): boolean => one.place === change.place;
   const isGuarded = writesOnce(group).some(isAt) && !writesOfRepeat(group).some((one) => isAt(one.change));

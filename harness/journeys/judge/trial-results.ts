@@ -26,9 +26,9 @@ export function trialResults(group: RouteGroup): readonly (readonly [RouteTrial,
 }
 
 /** Describes the worst difference or wrong response of a trial. A right trial gives an empty text. */
-export function findingInWords(found: Assessment): string {
-  const worst = found.differences.find(({ level }) => level === levelOf(found));
-  if (worst === undefined) return found.response?.found ?? "";
+export function findingInWords(assessment: Assessment): string {
+  const worst = assessment.differences.find(({ level }) => level === levelOf(assessment));
+  if (worst === undefined) return assessment.response?.actual ?? "";
   return differenceInWords(worst.difference) + (worst.level === "note" ? `: ${worst.because}` : "");
 }
 
@@ -37,37 +37,39 @@ function resultOf(
   trial: RouteTrial,
   counted: ReadonlyMap<RouteTrial, Assessment>,
 ): TrialResult | undefined {
-  const found = counted.get(trial) ?? assessmentsOf(group).get(trial);
-  if (found === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
-  const ofProvider = isWrong(found) ? undefined : providerDoubtIn(trial, found);
+  const assessment = counted.get(trial) ?? assessmentsOf(group).get(trial);
+  if (assessment === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
+  const ofProvider = isWrong(assessment) ? undefined : providerDoubtIn(trial, assessment);
   if (ofProvider !== undefined) return ofProvider;
-  if (counted.has(trial)) return ofLevel(group, found);
+  if (counted.has(trial)) return ofLevel(group, assessment);
   if (trial.end.isSecondPlay) return { state: "undecided", reason: awaitedRecovery(trial) };
   if (trial.end.isExplained) return undefined;
   const seconds = [...assessmentsOf(group)].filter(([{ end }]) => end.isSecondPlay);
   const own = seconds.filter(([{ words, story }]) => words === trial.words && story === trial.story);
   if (own.some(([{ end }, again]) => isWrong(again) || end.healedBy)) return undefined;
-  const seen = `after ${trial.words}, ${findingInWords(found)}`;
-  const hasSurplus = found.differences.some(({ level, difference }) => level !== "note" && isSurplus(difference));
+  const seen = `after ${trial.words}, ${findingInWords(assessment)}`;
+  const hasSurplus = assessment.differences.some(({ level, difference }) => level !== "note" && isSurplus(difference));
   // A second play waits longer, so work that was only missing may have been late.
   if (own.length > 0 && !hasSurplus) return undefined;
-  const alike = seconds.filter(([, other]) => isWrong(other) && (trial.end.isUnconfirmed || overlap(found, other)));
-  const [twin] = alike.find(([, other]) => levelOf(other) === levelOf(found)) ?? alike[0] ?? [];
+  const alike = seconds.filter(
+    ([, other]) => isWrong(other) && (trial.end.isUnconfirmed || overlap(assessment, other)),
+  );
+  const [twin] = alike.find(([, other]) => levelOf(other) === levelOf(assessment)) ?? alike[0] ?? [];
   if (twin !== undefined) return resultOf(group, twin, counted);
   if (own.length > 0) return doubt(group, `${seen}. That happened once, and further plays were right`);
-  if (seconds.some(([{ end }, other]) => end.healedBy && overlap(found, other))) return undefined;
+  if (seconds.some(([{ end }, other]) => end.healedBy && overlap(assessment, other))) return undefined;
   return doubt(group, `${seen}. No second play could confirm that`);
 }
 
-function ofLevel({ restored }: RouteGroup, found: Assessment): TrialResult {
-  if (!isWrong(found) && found.response?.rule === "key-in-field")
+function ofLevel({ restored }: RouteGroup, assessment: Assessment): TrialResult {
+  if (!isWrong(assessment) && assessment.response?.rule === "key-in-field")
     return {
       state: "limit",
       reason: "another payload gets a success, and the key may name an object. If it is a key, answer `once`",
     };
-  if (!isWrong(found)) return { state: "pass" };
-  if (levelOf(found) === "failure") return { state: "fail" };
-  const sites = found.differences.flatMap(({ level, rule, difference }) => {
+  if (!isWrong(assessment)) return { state: "pass" };
+  if (levelOf(assessment) === "failure") return { state: "fail" };
+  const sites = assessment.differences.flatMap(({ level, rule, difference }) => {
     if (level !== "question") return [];
     return OF_WHOLE_ROUTE.includes(rule) ? "the route" : siteOfDifference(difference);
   });

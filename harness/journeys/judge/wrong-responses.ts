@@ -38,19 +38,19 @@ const TOO_MANY_SUCCESSES: Finding = {
   kind: "extra-effect",
   told: "success",
   work: "surplus",
-  found: "more requests succeed than if they come one after another",
+  actual: "more requests succeed than if they come one after another",
   expected: "the successes and refusals of one order",
 };
 
 function brokenPromise({ trial: { end } }: Comparison): Finding | null {
   const facts = { told: "success-and-refusal", work: "equal" } as const;
   if (end.hasBlindCall) {
-    const found = "the retry repeats a call that is still in flight";
-    return { ...facts, kind: "blind-call", found, expected: "a status query before a second call" };
+    const actual = "the retry repeats a call that is still in flight";
+    return { ...facts, kind: "blind-call", actual, expected: "a status query before a second call" };
   }
   if (end.decline === undefined || end.responses[0]?.reading !== "refusal") return null;
-  const found = "the client was told of the decline, and its retry was charged";
-  return { ...facts, kind: "several-results", found, expected: "the same decline for each retry" };
+  const actual = "the client was told of the decline, and its retry was charged";
+  return { ...facts, kind: "several-results", actual, expected: "the same decline for each retry" };
 }
 
 function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Finding | null {
@@ -58,14 +58,14 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
   if (isRight && countOf(clean, group.name, ["success"]) > 0) {
     // That is how this route says "already done".
     if (trial.end.responses.at(-1)?.status === group.restored.repeat?.status) return null;
-    const found = "the work is done, but no retry is told so";
-    return { ...refusal, kind: "refused-despite-effect", work: "equal", found };
+    const actual = "the work is done, but no retry is told so";
+    return { ...refusal, kind: "refused-despite-effect", work: "equal", actual };
   }
   return {
     ...refusal,
     kind: isRight ? "valid-request-refused" : "refused-after-partial-effect",
     work: "lacking",
-    found: `the work is ${isRight ? "not" : "only half"} done, and every retry is refused`,
+    actual: `the work is ${isRight ? "not" : "only half"} done, and every retry is refused`,
   };
 }
 
@@ -84,7 +84,7 @@ function otherResults({ group, trial }: Comparison): Finding | null {
     kind: "several-results",
     told: "success-and-refusal",
     work: "equal",
-    found: `two successes for one key differ in ${field}`,
+    actual: `two successes for one key differ in ${field}`,
     expected: "the same result in each success",
   };
 }
@@ -106,7 +106,7 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
     kind: "several-results",
     told: "success-and-refusal",
     work: "equal",
-    found: `a success for the same key has another value in ${field}`,
+    actual: `a success for the same key has another value in ${field}`,
     expected: "the same result in each success",
     field,
   };
@@ -121,7 +121,7 @@ function refusedAtLimit({ group, trial: { end } }: Comparison): Finding | null {
     kind: "refused-despite-effect",
     told: "success-and-refusal",
     work: "equal",
-    found: `the request takes the last place, and its retry gets ${retry.status}`,
+    actual: `the request takes the last place, and its retry gets ${retry.status}`,
     expected: "the first response",
   };
 }
@@ -134,7 +134,7 @@ function serverError({ trial }: Comparison): Finding | null {
     kind: "server-error",
     told: "success-and-refusal",
     work: "equal",
-    found: `a request gets ${error.status || "no response"} without a fault`,
+    actual: `a request gets ${error.status || "no response"} without a fault`,
     expected: "a success or a refusal",
   };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
-import { sequenceTrial } from "../trials/plans/route-plans.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
 import { Findings } from "./findings.ts";
 
 const named = (family: TrialFamily) => ({

@@ -7,11 +7,11 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../runner/trials/group.ts";
 import { Trial, type TrialTools } from "../../runner/trials/trial.ts";
-import type { Checkpoint } from "./checkpoint.ts";
-import type { Caller } from "./doubts.ts";
-import type { Guess } from "./guessed-replies.ts";
-import { readResponse, varyingFieldsOf } from "./readings.ts";
-import type { RestorableTarget } from "./restorable-target.ts";
+import type { Caller } from "./responses/doubts.ts";
+import type { Guess } from "./responses/guessed-replies.ts";
+import { readResponse, varyingFieldsOf } from "./responses/readings.ts";
+import type { RestorableTarget } from "./service/restorable-target.ts";
+import type { Checkpoint } from "./state/checkpoint.ts";
 
 /** A client gives up after this time, plus so many times as long as the recorded request took. */
 const GIVES_UP = { ms: 6_000, times: 5 };

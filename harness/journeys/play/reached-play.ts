@@ -1,7 +1,7 @@
 /** Gives a trial its first play, and tries again if its hold or fault was not reached. */
 
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import type { HeardPoint } from "../trials/plans/route-plans.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
 import type { Played, TrialPlayer } from "./trial-player.ts";
 
 /** A busy machine makes a play miss a late point now and then. */
@@ -37,10 +37,10 @@ async function worksWithoutPoint({ route: { plays }, missedPlay }: TrialPlayer, 
   const [member = "", at] = step.do === "fail" ? [step.member, step.fault.at] : [step.members[0], step.at];
   if (at.isLate || at.statement === undefined) return false;
   if (at.kind === "read" || at.kind === "lookup") return true;
-  const writes = plays.target.gate.heard.filter((one) => one.at.kind === "write" || one.at.kind === "call");
+  const writes = plays.target.gate.observed.filter((one) => one.at.kind === "write" || one.at.kind === "call");
   const changes = await missedPlay.look();
   const { points, trial } = await plays.of([member], plan);
-  const isUsual = (one: HeardPoint) => points.some((usual) => usual.at.statement?.name === one.at.statement?.name);
+  const isUsual = (one: ObservedStep) => points.some((usual) => usual.at.statement?.name === one.at.statement?.name);
   const ends = [trial.end.changes, trial.end.beforeJobs ?? trial.end.changes];
   return (
     writes.length > 0 &&

@@ -6,7 +6,7 @@ import type { CellGap } from "../../model/run/scorecard.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { rulesOf } from "../../runner/tables/table-rules.ts";
-import type { CleanPlays } from "./clean-plays.ts";
+import type { CleanPlays } from "./clean/clean-plays.ts";
 
 type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
 /** The clean plays know the others. */

@@ -23,15 +23,15 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { missedGap } from "../../model/run/trial-situation.ts";
 import { isExtra } from "../../model/run/wrong-place.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { CleanPlays } from "./clean-plays.ts";
+import type { CleanPlays } from "./clean/clean-plays.ts";
+import { learnKeptTimes } from "./clean/kept-times.ts";
 import { isWrong } from "./ending/ending.ts";
-import { explainFailure } from "./explain-failure.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
-import { learnKeptTimes } from "./kept-times.ts";
+import { explainFailure } from "./follow-up/explain-failure.ts";
+import { hasRecovered, secondPlay } from "./follow-up/second-play.ts";
 import type { FixedRequest, Play } from "./play.ts";
 import { reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
-import { hasRecovered, secondPlay } from "./second-play.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
 
@@ -161,7 +161,7 @@ export class RouteRun {
     const [route, { strays }] = [this.name, this.plays.target];
     if (last.play !== play && !play.end.isExplained) {
       const wrong = this.player.wrongWritesOf(play).filter(isExtra);
-      strays.noteSighting({ route, wrong, atMs, victim: play.trial.marker }, play.base.atMs);
+      strays.noteObservation({ route, wrong, atMs, victim: play.trial.marker }, play.base.atMs);
     }
     strays.noteTrial({ route, plan, beganAtMs: last.play.base.atMs });
   }

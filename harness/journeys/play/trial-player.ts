@@ -14,22 +14,22 @@ import { isExtra, placeOfWrong, RESPONSE } from "../../model/run/wrong-place.ts"
 import { redacted } from "../../model/target/secrets.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
-import { generatedIdentity } from "../trials/plans/generated-plans.ts";
-import { identityOf } from "../trials/plans/identify-trial.ts";
-import { control } from "./control.ts";
+import { generatedIdentity } from "../plans/generated-plans.ts";
+import { identityOf } from "../plans/identify-trial.ts";
+import { LATE_WRITE_MS } from "./background/stray-writes.ts";
+import { control } from "./clean/control.ts";
 import { isWrong } from "./ending/ending.ts";
 import { sendRepeat } from "./ending/final-repeat.ts";
 import { playToTheEnd } from "./ending/play-end.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { hasKill } from "./findings.ts";
-import { takeGeneratedSteps } from "./generated-steps.ts";
-import { learnLookup } from "./lookup-experiment.ts";
-import { callsAfterPauses } from "./paused-calls.ts";
+import { learnLookup } from "./follow-up/lookup-experiment.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
-import { takeSteps } from "./play-steps.ts";
 import { groupOf, type RouteSoFar } from "./recorded-group.ts";
-import type { RestoreOptions } from "./restorable-target.ts";
-import { LATE_WRITE_MS } from "./stray-writes.ts";
+import type { RestoreOptions } from "./service/restorable-target.ts";
+import { takeGeneratedSteps } from "./steps/generated-steps.ts";
+import { callsAfterPauses } from "./steps/paused-calls.ts";
+import { takeSteps } from "./steps/play-steps.ts";
 
 export interface Played {
   readonly play: Play;
@@ -47,7 +47,7 @@ export class TrialPlayer {
   readonly route: PlayedRoute;
   /** The last play, if it did not reach its hold or fault. */
   missedPlay: Play | undefined;
-  /** What a fault has left once, and in none of its further plays. The same sighting after another fault gets one more play. */
+  /** What a fault has left once, and in none of its further plays. The same observation after another fault gets one more play. */
   readonly unconfirmed = new Set<string>();
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
   #refusesWith429 = false;
@@ -92,9 +92,9 @@ export class TrialPlayer {
     const review = await playToTheEnd({
       play,
       review: () => {
-        const found = this.review(play);
-        for (const site of found.sites) play.sitesOnTheWay.add(site);
-        return found;
+        const review = this.review(play);
+        for (const site of review.sites) play.sitesOnTheWay.add(site);
+        return review;
       },
       isKnown: (one) => findings.has(trial, one) || findings.followsFromFailure(trial, one),
       scheduled: isRepeated ? name : undefined,
@@ -135,15 +135,15 @@ export class TrialPlayer {
   watchUntilRestore(play: Play): void {
     const { name: route, plays } = this.route;
     const { gate, strays } = plays.target;
-    const { length } = gate.heard;
+    const { length } = gate.observed;
     strays.lastLook = async () => {
-      if (gate.job.worker !== undefined || !gate.heard.slice(length).some(({ isDurable }) => isDurable)) return;
+      if (gate.job.worker !== undefined || !gate.observed.slice(length).some(({ isDurable }) => isDurable)) return;
       const now = await plays.target.checkpoint();
       const wrong = this.wrongWritesOf(
         play,
         plays.target.changesOfPlay(play.base, now, (place) => plays.writes(place)),
       );
-      strays.noteSighting({ route, wrong, atMs: now.atMs }, now.atMs);
+      strays.noteObservation({ route, wrong, atMs: now.atMs }, now.atMs);
     };
   }
 
@@ -162,9 +162,9 @@ export class TrialPlayer {
       const wrong = play ? this.wrongWritesOf(play).filter(isExtra) : [];
       if (wrong.length === 0) return false;
       await this.awaitTimers();
-      const isCured = await plays.control();
-      if (isCured) plays.target.strays.noteSighting({ route, wrong, atMs }, atMs);
-      return isCured;
+      const hasRecovered = await plays.control();
+      if (hasRecovered) plays.target.strays.noteObservation({ route, wrong, atMs }, atMs);
+      return hasRecovered;
     });
     if (plays.lastControl) this.watchUntilRestore(plays.lastControl);
   }

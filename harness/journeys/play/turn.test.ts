@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { sequenceTrial } from "../trials/plans/route-plans.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
 import { Turn } from "./turn.ts";
 
 test("a phase that was cut short goes on where it stopped, and the next phase plays everything", async () => {

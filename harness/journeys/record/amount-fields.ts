@@ -6,7 +6,7 @@ import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { senseOfColumn } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
-import { ID_FIELD } from "../play/readings.ts";
+import { ID_FIELD } from "../play/responses/readings.ts";
 import { fieldsOf } from "./exact-request.ts";
 
 const FIELDS_MAX = 24;

@@ -64,8 +64,8 @@ function cutsOf(body: Buffer, contentType: string): readonly Cut[] | undefined {
 function cutsBetween(body: Buffer, separator: string): readonly Cut[] {
   const cuts: Cut[] = [];
   for (let from = 0; from < body.length; ) {
-    const found = body.indexOf(separator, from + 1);
-    const to = found === -1 ? body.length : found;
+    const separatorAt = body.indexOf(separator, from + 1);
+    const to = separatorAt === -1 ? body.length : separatorAt;
     cuts.push(...middleOf(body, from, to));
     from = to;
   }

@@ -4,10 +4,10 @@ import { differencesBetween, isNumeric, type StateChange } from "../../model/run
 import type { TableState } from "../../model/run/store-state.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
-import { type Checkpoint, tablesIn } from "../play/checkpoint.ts";
-import { CleanPlays } from "../play/clean-plays.ts";
-import { POLL_MS_MAX, type RestorableTarget } from "../play/restorable-target.ts";
-import { sequenceTrial } from "../trials/plans/route-plans.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { CleanPlays } from "../play/clean/clean-plays.ts";
+import { POLL_MS_MAX, type RestorableTarget } from "../play/service/restorable-target.ts";
+import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 const PLACES_MAX = 12;
@@ -66,7 +66,7 @@ async function playWithout(plays: CleanPlays, request: JourneyRequest, place: st
   const isSteady = usual.body === withoutIds(request.response.body.text);
   const hasSameResponse = usual.status === emptied.status && (!isSteady || usual.body === emptied.body);
   const hasSameEffects = differencesBetween(emptied.changes, usual.changes, target.varying).every(
-    (one) => one.change.place === place || (one.side === "other" && one.found?.startsWith("[")),
+    (one) => one.change.place === place || (one.side === "other" && one.actual?.startsWith("[")),
   );
   // A counter begins again, where a cache gets its old value.
   const hasOtherNumber = target

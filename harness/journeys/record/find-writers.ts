@@ -4,10 +4,10 @@
  */
 
 import type { TrialTools } from "../../runner/trials/trial.ts";
-import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
-import { CleanPlays } from "../play/clean-plays.ts";
-import { playFirst, type Recording } from "../play/first-plays.ts";
-import type { RestorableTarget, RestoreOptions } from "../play/restorable-target.ts";
+import { CleanPlays } from "../play/clean/clean-plays.ts";
+import { playFirst, type Recording } from "../play/clean/first-plays.ts";
+import type { RestorableTarget, RestoreOptions } from "../play/service/restorable-target.ts";
+import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { PAUSES_MS } from "./record-test.ts";
 
@@ -56,7 +56,7 @@ export async function findWriters(
   isWanted: (request: JourneyRequest) => boolean,
   stretch: Stretch = requests,
 ): Promise<readonly Writer[]> {
-  const found: Writer[] = [];
+  const writers: Writer[] = [];
   /** The last change that no request has made again so far, and the requests during which such changes came. */
   let open: { readonly end: Checkpoint; readonly suspects: Writer[] } | undefined;
   for (const [index, request] of [...requests.entries()].reverse()) {
@@ -68,7 +68,7 @@ export async function findWriters(
     if (changes.length === 0 ? !open || requests[index - 1]?.shape === shape : !open && (isUsual || !isWanted(request)))
       continue;
     if (answer === "untested") {
-      found.push({
+      writers.push({
         request,
         plays: new CleanPlays(tools, target, request, before),
         problem: "the target file leaves it out",
@@ -82,11 +82,11 @@ export async function findWriters(
       if (changes.length > 0) open.suspects.push(writer);
       continue;
     }
-    if (first.result !== "equal" || !first.isWhole) found.push(...(open?.suspects ?? []));
-    found.push(writer);
+    if (first.result !== "equal" || !first.isWhole) writers.push(...(open?.suspects ?? []));
+    writers.push(writer);
     open = undefined;
   }
-  return [...found, ...(open?.suspects ?? [])].reverse().filter(({ request }) => isWanted(request));
+  return [...writers, ...(open?.suspects ?? [])].reverse().filter(({ request }) => isWanted(request));
 }
 
 export async function playWriter(

@@ -1,6 +1,6 @@
 /** The fields of a recorded response that name a row which its request has made, whatever they are called. */
 import { bodyFields } from "../../model/client/request-fields.ts";
-import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
+import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 
 /** A shorter value also equals the key of a row by chance. */
 const ID_CHARACTERS_MIN = 12;

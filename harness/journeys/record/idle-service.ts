@@ -1,7 +1,7 @@
 /** What a run learns from the service before its first request. */
 import type { TrialTraces } from "../../runner/trace/trial-traces.ts";
-import type { Checkpoint } from "../play/checkpoint.ts";
-import type { RestorableTarget } from "../play/restorable-target.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import type { Checkpoint } from "../play/state/checkpoint.ts";
 import type { RecordedTest } from "./record-test.ts";
 
 export interface IdleService {
@@ -18,7 +18,7 @@ export interface FirstRecording extends IdleService {
   readonly recorded: RecordedTest;
 }
 
-export async function hearIdleService(target: RestorableTarget, traces: TrialTraces): Promise<IdleService> {
+export async function observeIdleService(target: RestorableTarget, traces: TrialTraces): Promise<IdleService> {
   const restless = await target.listen();
   return { restless, statements: traces.endIdleTime(), start: await target.checkpoint() };
 }

@@ -8,8 +8,8 @@ import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
-import { holds } from "../play/checkpoint.ts";
-import { RANDOM_ID } from "../play/row-cells.ts";
+import { holds } from "../play/state/checkpoint.ts";
+import { RANDOM_ID } from "../play/state/row-cells.ts";
 import { bodyTextOf, fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 

@@ -7,7 +7,7 @@ import { MAY_TAKE_TOKEN, secretsInPath } from "../../model/target/path-secrets.t
 import { isPlainNumberName, isTokenField } from "../../model/target/secret-names.ts";
 import { keepShortSecret, keepToken } from "../../model/target/secrets.ts";
 import { SHORT_NUMBER, UNIQUE_DIGITS_MIN } from "../../model/target/short-secrets.ts";
-import { type Checkpoint, tablesIn } from "../play/checkpoint.ts";
+import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 
 /** A password such as `admin` may also be a word of a route. */
 const WORD = /^[a-z-]{1,15}$/;

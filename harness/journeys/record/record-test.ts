@@ -28,9 +28,9 @@ import { redacted } from "../../model/target/secrets.ts";
 import { asLogin } from "../../model/target/tokens.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
 import type { Stage } from "../../runner/stage.ts";
-import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
-import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/restorable-target.ts";
-import { epochMsOf, TIME } from "../play/stored-times.ts";
+import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/service/restorable-target.ts";
+import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
+import { epochMsOf, TIME } from "../play/state/stored-times.ts";
 import { allTextsOf, bodyTextOf } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
@@ -60,13 +60,13 @@ export interface Exchanged {
   readonly responded: Checkpoint;
   /** After the work that followed the response. */
   readonly settled: Checkpoint;
-  /** The writes and calls that the gate has heard. */
+  /** The writes and calls that the gate has observed. */
   readonly way: string;
   /** The tables that it has read. */
   readonly reads: readonly string[];
   /** Those that it or its work has called. */
   readonly dependencies: readonly string[];
-  /** The places that the gate has heard its job write. */
+  /** The places that the gate has observed its job write. */
   readonly ofJobs?: readonly string[];
   /** Only for a request of a suite, which has the rows of its own test. No other request comes before or after it. */
   readonly routeInSuite?: string;
@@ -181,7 +181,7 @@ export function withCheckpoints(
   /** A route that had no late work gets no pause the next time. */
   const prompt = new Set<string>();
   const wayNow = () =>
-    [...new Set(gate.heard.flatMap(({ at }) => (at.kind === "read" || at.isLate ? [] : at.statement?.name)))]
+    [...new Set(gate.observed.flatMap(({ at }) => (at.kind === "read" || at.isLate ? [] : at.statement?.name)))]
       .sort()
       .join();
   return async (request, send) => {
@@ -209,7 +209,7 @@ export function withCheckpoints(
       tokens.learnFrom({ ...outcome, body: outcome.body.text, requested: request.path });
     const responded = await target.checkpoint();
     const way = wayNow();
-    const reads = gate.heard.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
+    const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
     const route = `${request.method} ${withoutIds(request.path)} ${way}`;
     // The method only says where a pause is worth its time. Work that follows a GET is found without one.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
@@ -221,7 +221,7 @@ export function withCheckpoints(
     }
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
-    const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
+    const ofJobs = gate.observed.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
     const dependencies = [...new Set(calls.slice(earlierCalls).map(({ dependency }) => dependency))];
     exchanges.push({
       request,

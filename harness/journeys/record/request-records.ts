@@ -3,9 +3,9 @@ import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
-import { CleanPlays } from "../play/clean-plays.ts";
-import type { RestorableTarget } from "../play/restorable-target.ts";
-import { sequenceTrial } from "../trials/plans/route-plans.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { CleanPlays } from "../play/clean/clean-plays.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { changed } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -70,7 +70,7 @@ function toNoRoute(one: JourneyRequest): JourneyRequest {
 /** New rows, and numbers that grow by one. */
 function sitesOf(changes: readonly StateChange[]): readonly string[] {
   const writes = differencesBetween(changes, [], {}).filter((one) =>
-    one.side === "other" ? Number(one.found) - Number(one.due) === 1 : one.change.kind === "insert",
+    one.side === "other" ? Number(one.actual) - Number(one.expected) === 1 : one.change.kind === "insert",
   );
   return [...new Set(writes.map(siteOfDifference))];
 }

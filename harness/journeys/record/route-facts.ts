@@ -8,8 +8,8 @@ import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
-import { tablesIn } from "../play/checkpoint.ts";
-import type { RestorableTarget } from "../play/restorable-target.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import { tablesIn } from "../play/state/checkpoint.ts";
 import { cachesIn } from "./cache-experiment.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { Writer } from "./find-writers.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { tableOf } from "../../model/run/table-state.ts";
-import type { Checkpoint } from "../play/checkpoint.ts";
+import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { exactRequest } from "./exact-request.ts";
 import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
 

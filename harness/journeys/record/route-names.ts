@@ -1,6 +1,6 @@
 /** Names the route of a recorded request, in the same way in each run. */
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { type Checkpoint, tablesIn } from "../play/checkpoint.ts";
+import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 

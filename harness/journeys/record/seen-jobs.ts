@@ -2,13 +2,13 @@
  * A job in a queue of the service is no effect if the run sees its work: a second job does harm only if it repeats that
  * work, and a missing job leaves it undone.
  */
-import { type Checkpoint, changedRows } from "../play/checkpoint.ts";
+import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 
 export interface Work {
   readonly before: Checkpoint;
   readonly responded: Checkpoint;
   readonly settled: Checkpoint;
-  /** The places that the gate has heard a job write. A quick job ends before the response. */
+  /** The places that the gate has observed a job write. A quick job ends before the response. */
   readonly ofJobs: readonly string[];
 }
 

@@ -6,9 +6,9 @@ import { isLargeCell } from "../../model/run/large-cells.ts";
 import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
-import { type ChangedRow, changedRows, tablesIn } from "../play/checkpoint.ts";
-import { cellsOf } from "../play/row-cells.ts";
-import { WHOLE_TIME } from "../play/stored-times.ts";
+import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
+import { cellsOf } from "../play/state/row-cells.ts";
+import { WHOLE_TIME } from "../play/state/stored-times.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -27,9 +27,9 @@ export function storedEvidence(
   const placesOf = (some: typeof written): readonly string[] => [...new Set(some.map(({ row }) => row.place))];
   const numbers: Record<string, NumberEvidence> = {};
   for (const { request, row } of written)
-    for (const [column, found] of numbersOf(row, request)) {
+    for (const [column, evidence] of numbersOf(row, request)) {
       const site = `${row.place}.${column}`;
-      numbers[site] = joined(numbers[site] ?? found, found);
+      numbers[site] = joined(numbers[site] ?? evidence, evidence);
     }
   return {
     holdsKey: placesOf(keyed),
@@ -88,12 +88,12 @@ function numbersOf({ table, before, after }: ChangedRow, { request, settled }: J
     const same = fields.flatMap(([pointer, other]) =>
       isNumeric(other) && Number(other) === Number(value) ? pointer : [],
     );
-    const found: NumberEvidence = {
+    const evidence: NumberEvidence = {
       ...(type && { type }),
       ...(isId(value) && { isKnownId: true }),
       ...(same.length > 0 && { fields: same.slice(0, FIELDS_MAX) }),
     };
-    return [[column, found] as const];
+    return [[column, evidence] as const];
   });
 }
 

@@ -24,14 +24,14 @@ export interface Outcome {
 
 export function damageOfTrial(outcome: Outcome): Damage {
   const { group, kind, worst, keyUse } = outcome;
-  const found: readonly (Damage | false | undefined)[] = [
+  const damages: readonly (Damage | false | undefined)[] = [
     worst && damageOf(group, worst),
     hasPassedLimit(outcome) && "wrong-amount",
     kind === "not-refused" && (keyUse === undefined || keyUse.by === "payload" ? "lost-write" : "foreign-data"),
     kind === "several-results" && keyUse?.by === "user" && "foreign-data",
     lacksItsWrite(outcome) && "lost-write",
   ];
-  return DAMAGES.find((damage) => found.includes(damage)) ?? "other";
+  return DAMAGES.find((damage) => damages.includes(damage)) ?? "other";
 }
 
 /** All requests got a success, and no order of them gives that. */

@@ -10,17 +10,18 @@ import { wrongPlacesOf } from "../judge/wrong-places.ts";
 
 export function reportedTrialsOf(group: RouteGroup): ReportedTrial[] {
   return [...assessmentsOf(group)].flatMap(
-    ([trial, found]) => (trial.end.isUnconfirmed ? wrongTrialOf(group, trial, found) : trial.end.identity) ?? [],
+    ([trial, assessment]) =>
+      (trial.end.isUnconfirmed ? wrongTrialOf(group, trial, assessment) : trial.end.identity) ?? [],
   );
 }
 
 /** Undefined: the history is of an earlier release. */
-export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, found: Assessment): ReportedTrial | undefined {
+export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): ReportedTrial | undefined {
   const { identity } = trial.end;
-  const wrong = wrongPlacesOf(found);
+  const wrong = wrongPlacesOf(assessment);
   if (identity === undefined || wrong.length === 0) return identity;
   // Nothing orders the statements of a burst, so each write of its requests may be doubled or lost the next time.
-  const written = [...writesOnce(group), ...found.clean.end.changes].map(({ place }) => place);
+  const written = [...writesOnce(group), ...assessment.clean.end.changes].map(({ place }) => place);
   return {
     ...identity,
     wrong,

@@ -98,7 +98,7 @@ const OF_SEQUENCE: readonly Rule[] = [
 export function repairOf(seen: Seen): Repair | undefined {
   const { history } = seen;
   if (history.trace === undefined || history.trace.isCut) return undefined;
-  const repair = rulesFor(seen).reduce<Repair | undefined>((found, rule) => found ?? rule(seen), undefined);
+  const repair = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);
   const statements = seen.statements.map(({ step }) => step.text);
   return repair && history.trace.unseen === undefined
     ? { ...repair, ...fittedToStatements(repair, statements) }

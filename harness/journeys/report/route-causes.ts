@@ -216,7 +216,7 @@ function recipeOf(lead: Listed): ReportedRecipe | undefined {
   );
   return {
     words: [trial.words],
-    failed: plays.filter(([, found]) => isWrong(found)).length,
+    failed: plays.filter(([, assessment]) => isWrong(assessment)).length,
     tries: plays.length,
     controls: [],
     ingredients: [...ingredientsOf(steps)],
@@ -228,7 +228,7 @@ function recipeOf(lead: Listed): ReportedRecipe | undefined {
 }
 
 function traced({ history, reported, route, trial, repair }: Listed): ReportedViolation {
-  const remarksOn = (found: Case) => [...routeRemarks(found, route), ...(repair?.notes ?? [])];
+  const remarksOn = (failure: Case) => [...routeRemarks(failure, route), ...(repair?.notes ?? [])];
   const trace = traceOf(history, reported, { remarksOn, end: trial.end });
   return trace ? { ...reported, trace } : reported;
 }

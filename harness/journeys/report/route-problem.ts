@@ -111,11 +111,11 @@ function ofCall(outcome: Outcome, { change, side }: StateDifference): string {
 }
 
 function ofCell(outcome: Outcome, worst: StateDifference & { side: "other" }): string {
-  const { change, column, found, due, laterBy } = worst;
+  const { change, column, actual, expected, laterBy } = worst;
   const [site, was] = [siteOfDifference(worst), change.was?.[column]];
   if (change.kind === "insert") return `the user got a wrong ${site}`;
-  if (laterBy === undefined && !(isNumeric(found) && isNumeric(due)))
-    return `an accepted change of ${site} ${was === undefined || was === found ? "is lost" : "was undone"}`;
+  if (laterBy === undefined && !(isNumeric(actual) && isNumeric(expected)))
+    return `an accepted change of ${site} ${was === undefined || was === actual ? "is lost" : "was undone"}`;
   if (isSurplus(worst)) return `${askedOnce(outcome) ?? ""}${site} changed ${isDoubled(worst) ? "twice" : "too much"}`;
   const successes = outcome.trial.end.responses.filter(({ reading }) => reading === "success");
   return successes.length > 1 && !outcome.trial.fault
@@ -147,9 +147,9 @@ function despiteSuccess(outcome: Outcome): string {
   return restored.onceBy[name] === "event" ? "the event was acknowledged, but " : "the user got a success, but ";
 }
 
-function isDoubled({ change, column, found, due, laterBy }: StateDifference & { side: "other" }): boolean {
+function isDoubled({ change, column, actual, expected, laterBy }: StateDifference & { side: "other" }): boolean {
   const was = Number(change.was?.[column] ?? 0);
-  return laterBy !== undefined || Math.abs((Number(found) - was) / (Number(due) - was) - 2) < 0.001;
+  return laterBy !== undefined || Math.abs((Number(actual) - was) / (Number(expected) - was) - 2) < 0.001;
 }
 
 /** The first effect lies before the checkpoint of the trial, or in another database. */

@@ -24,23 +24,23 @@ import {
 import { outsideWrites } from "../../report/trace/transaction-notes.ts";
 
 /** The repair adds a note on the step to change. */
-export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[] {
-  const isLeft = route.disturbance === "fault" && found.violation.harm !== "twice";
-  const outside = outsideWrites(found, (write) => isSql(write) && isAt(write, route.places));
-  return [...marksOf(found, route), ...(isLeft ? leftByFailure(found) : []), ...outside];
+export function routeRemarks(failure: Case, route: FailedRoute): readonly Remark[] {
+  const isLeft = route.disturbance === "fault" && failure.violation.harm !== "twice";
+  const outside = outsideWrites(failure, (write) => isSql(write) && isAt(write, route.places));
+  return [...marksOf(failure, route), ...(isLeft ? leftByFailure(failure) : []), ...outside];
 }
 
-function marksOf(found: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
-  const { kind } = found.violation;
-  const there = wrongSteps(found).filter(
+function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
+  const { kind } = failure.violation;
+  const there = wrongSteps(failure).filter(
     (one) => isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
   );
   const ofColumn = there.filter((one) => isStatement(one) && one.step.text.split(/\W+/).includes(column ?? " "));
   const steps = ofColumn.length > 0 ? ofColumn : there;
-  const redone = kind === "extra-effect" ? redoneAfterError(found.own, places.slice(0, 1)) : undefined;
+  const redone = kind === "extra-effect" ? redoneAfterError(failure.own, places.slice(0, 1)) : undefined;
   if (redone) return [mark(redone.step, () => "the request has committed this transaction before its error too")];
-  const [last, response] = [steps.at(-1), found.victims.at(-1)];
-  const success = found.victims.find(({ outcome }) => outcome.kind === "responded" && outcome.status < 400);
+  const [last, response] = [steps.at(-1), failure.victims.at(-1)];
+  const success = failure.victims.find(({ outcome }) => outcome.kind === "responded" && outcome.status < 400);
   if (kind === "missing-effect" || (kind === "wrong-final-state" && last === undefined))
     return success ? [mark(success, () => `a success, although the work in ${places[0]} is not done`)] : [];
   if (kind !== "extra-effect" && kind !== "wrong-final-state")

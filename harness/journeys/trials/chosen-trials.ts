@@ -13,7 +13,7 @@ import { tryAll } from "./own-trials.ts";
 import { siblingsOf } from "./requests/siblings.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 import type { JourneyRun } from "./schedule/journey-run.ts";
-import { cureByRestarts } from "./schedule/restart-cure.ts";
+import { recoverByRestarts } from "./schedule/restart-recovery.ts";
 import { secondOperationPlans } from "./second-operation.ts";
 import { prepareSeries } from "./series.ts";
 
@@ -28,7 +28,7 @@ export async function playRecipe(
   { group, trials }: NonNullable<RelatedStep["only"]>,
   { keep }: KeptStage,
 ): Promise<void> {
-  await cureByRestarts(journey, await journey.record(({ name }) => name === group));
+  await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
   const { run } = route;
@@ -53,9 +53,9 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
     ...asOtherUsers(request, all),
   ];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
-    const found = some.find((one) => one.name === name);
-    if (found === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
-    return found;
+    const named = some.find((one) => one.name === name);
+    if (named === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
+    return named;
   };
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;

@@ -25,7 +25,7 @@ export const tryFinishedJob: Phase = async ({ run }, { triesJob }) => {
 
 function isDoubled(difference: StateDifference): boolean {
   if (difference.side !== "other") return false;
-  const { change, column, found, due } = difference;
-  const moved = Number(due) - Number(change.was?.[column]);
-  return Math.abs(moved) > 1 && Math.abs(Number(found) - Number(due) - moved) < SUM_TOLERANCE;
+  const { change, column, actual, expected } = difference;
+  const moved = Number(expected) - Number(change.was?.[column]);
+  return Math.abs(moved) > 1 && Math.abs(Number(actual) - Number(expected) - moved) < SUM_TOLERANCE;
 }

@@ -8,10 +8,10 @@ import { baseNameOf } from "../../model/run/writes.ts";
 import type { Sent } from "../../runner/trace/noted-texts.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { isSentAs, sharedSource } from "../../runner/trace/with-lines.ts";
-import { takeSteps } from "../play/play-steps.ts";
-import { POLL_MS_MAX } from "../play/restorable-target.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
 import type { RouteRun } from "../play/route-run.ts";
-import { sequenceTrial } from "./plans/route-plans.ts";
+import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
+import { takeSteps } from "../play/steps/play-steps.ts";
 
 const LOOK_EVERY_MS = 15;
 

@@ -32,7 +32,7 @@ export function join({ run }: JourneyRoute, request: FixedRequest): string {
 }
 
 /** It opens the service to the rest of the test, as an installer or a sign-in does, and promises no "once". */
-export function isEntrance(request: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+export function isInstallerOrSignIn(request: JourneyRequest, all: readonly JourneyRequest[]): boolean {
   const hasCredentials = (one: JourneyRequest): boolean => Object.keys(one.request.headers).some(isSecretHeader);
   const writers = all.filter((one) => one.changes.length > 0 && one.request.method !== "GET");
   const isFirst = request === writers[0] && writers.length > 1;

@@ -1,11 +1,11 @@
 /** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
 
+import { sequenceTrial } from "../plans/route-plans.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
 import { sharesRow } from "./pair-trials.ts";
-import { sequenceTrial } from "./plans/route-plans.ts";
 
 /** A long suite has hundreds of later requests. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };

@@ -4,11 +4,11 @@
  */
 import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
 import { endingWith } from "../../plan/trials/trial-steps.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { type EndedTrial, LATE_WRITE_MS, type Observation } from "../play/background/stray-writes.ts";
 import { isWrong } from "../play/ending/ending.ts";
-import { POLL_MS_MAX } from "../play/restorable-target.ts";
 import type { RouteRun } from "../play/route-run.ts";
-import { type EndedTrial, LATE_WRITE_MS, type Sighting } from "../play/stray-writes.ts";
-import { sequenceTrial } from "./plans/route-plans.ts";
+import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
 
 /** A timer may fire this much later than it did before. */
 const MARGIN_MS = 500;
@@ -22,24 +22,25 @@ interface Suspect extends EndedTrial {
 export async function awaitLateWrites(run: RouteRun): Promise<void> {
   const fromMs = Date.now();
   const wrong = await wrongAfterWait(run, LATE_WRITE_MS);
-  run.plays.target.strays.noteSighting({ route: run.name, wrong, atMs: Date.now() }, fromMs);
+  run.plays.target.strays.noteObservation({ route: run.name, wrong, atMs: Date.now() }, fromMs);
 }
 
 /** `runs`: the routes of this environment that still play clean. */
 export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
   const { strays } = run.plays.target;
-  for (const sighting of strays.sightings.splice(0)) {
-    const witness = runs.find(({ name }) => name === sighting.route) ?? run;
-    const fresh = sighting.wrong.filter((one) => !strays.traced.has(one) && !witness.findings.hasFailedAt(one));
-    const isTraced = fresh.length > 0 && (await trace({ ...sighting, wrong: fresh }, witness, runs));
+  for (const observation of strays.observations.splice(0)) {
+    const witness = runs.find(({ name }) => name === observation.route) ?? run;
+    const fresh = observation.wrong.filter((one) => !strays.traced.has(one) && !witness.findings.hasFailedAt(one));
+    const isTraced = fresh.length > 0 && (await trace({ ...observation, wrong: fresh }, witness, runs));
     for (const one of fresh) strays.traced.set(one, isTraced);
-    if (sighting.victim && sighting.wrong.every((one) => strays.traced.get(one))) witness.explain(sighting.victim);
+    if (observation.victim && observation.wrong.every((one) => strays.traced.get(one)))
+      witness.explain(observation.victim);
   }
 }
 
 /** False: no cause was found. */
-async function trace(sighting: Sighting, witness: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
-  const { wrong, atMs, victim } = sighting;
+async function trace(observation: Observation, witness: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
+  const { wrong, atMs, victim } = observation;
   const { tools, target } = witness.plays;
   const places = wrong.map(placeOfWrong).join(", ");
   tools.stage.trialWatch?.tell(`tracing a late write to ${places}`);
@@ -47,7 +48,7 @@ async function trace(sighting: Sighting, witness: RouteRun, runs: readonly Route
     Math.min(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, WAIT_MS_MAX);
   const shows = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>
     (await wrongAfter(some, witness, waitMs)).some((one) => wrong.includes(one));
-  let suspects = sighting.suspects.flatMap((one) =>
+  let suspects = observation.suspects.flatMap((one) =>
     runs.flatMap((run) => (run.name === one.route ? { ...one, run } : [])),
   );
   const situation = suspects.map(({ run, plan }) => run.player.situationOf(plan)).at(-1) ?? "retry";
@@ -93,7 +94,7 @@ async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitM
   const { strays } = witness.plays.target;
   const wrong: string[] = [];
   strays.lastLook = undefined;
-  strays.sightings.length = 0;
+  strays.observations.length = 0;
   for (const [index, { run, plan }] of suspects.entries()) {
     const played = await run.player.play(plan, false);
     if (played === null) continue;
@@ -101,7 +102,7 @@ async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitM
     if (index > 0) wrong.push(...run.player.wrongWritesOf(played.play));
   }
   wrong.push(...(await wrongAfterWait(witness, waitMs)));
-  return [...wrong, ...strays.sightings.splice(0).flatMap((one) => one.wrong)];
+  return [...wrong, ...strays.observations.splice(0).flatMap((one) => one.wrong)];
 }
 
 /** A late write may need the rows of a request, so the wait follows a clean one. */

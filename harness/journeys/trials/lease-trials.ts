@@ -1,14 +1,14 @@
 /** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
 
+import { lateFailureTrial, lateTakeoverTrial, leasePoints, leaseTrial } from "../plans/lease-plans.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
-import { takeSteps } from "../play/play-steps.ts";
 import type { RouteRun } from "../play/route-run.ts";
-import { isHeard, LEFT_BY_QUICK, UNHEARD } from "./common-gaps.ts";
+import { takeSteps } from "../play/steps/play-steps.ts";
+import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
-import { lateFailureTrial, lateTakeoverTrial, leasePoints, leaseTrial } from "./plans/lease-plans.ts";
-import type { HeardPoint } from "./plans/route-plans.ts";
-import { sequenceTrial } from "./plans/route-plans.ts";
 
 /** Stored times age in whole seconds. */
 const AFTER_LEASE_MS = 1_000;
@@ -31,7 +31,7 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
   if (ofRequest.length > 0 && safeMs === undefined) run.noteGap("lease", "limit", forgottenSoon(Math.min(...pauses)));
   if (ofJob.length > 0 && hasQueue) run.noteGap("lease", "partial", OF_QUEUE);
   if (ofRequest.length + ofJob.length === 0) {
-    if (!isHeard(handler)) run.noteGap("lease", "limit", UNHEARD);
+    if (!isObserved(handler)) run.noteGap("lease", "limit", UNOBSERVED);
     else if (leasePoints(handler, true, isQuick).length > 0) run.noteGap("lease", "limit", LEFT_BY_QUICK);
     else run.noteGap("lease", "impossible", "it commits no claim before its work");
   }
@@ -48,11 +48,11 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
 };
 
 /** A takeover is the first write of a duplicate that no clean play has. It must check again that the work is not done. */
-async function tryLateTakeover(run: RouteRun, point: HeardPoint, pauseMs: number): Promise<void> {
+async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: number): Promise<void> {
   const { name, plays } = run;
   const usual = (await handlerOf(run, name)).points.map(({ at }) => at.statement?.name);
   await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
-  const writes = plays.target.gate.heard.filter(({ at }) => at.kind === "write" && !at.isLate);
+  const writes = plays.target.gate.observed.filter(({ at }) => at.kind === "write" && !at.isLate);
   const takeover = writes.find(({ at }) => !usual.includes(at.statement?.name));
   // That write may be one of the former owner, or of a sweep.
   if (takeover) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });

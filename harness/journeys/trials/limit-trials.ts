@@ -2,11 +2,11 @@
 
 import type { RaisedAmount } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
-import { ANY_TABLE } from "../play/polls.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { ANY_TABLE } from "../play/background/polls.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import type { Extent } from "./own-trials.ts";
-import { sequenceTrial } from "./plans/route-plans.ts";
 import { makerOf, shareState } from "./requests/further-objects.ts";
 import { hasUsualSize, raisedAmountsOf } from "./requests/raised-amounts.ts";
 import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "./series.ts";
@@ -74,7 +74,7 @@ async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string
   const { records } = run;
   const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
   const reads = points.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
-  // No proxy hears the reads of SQLite, and those of Redis name no table.
+  // No proxy observes the reads of SQLite, and those of Redis name no table.
   const isUnknown = !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE);
   return places.some((place) => isUnknown || reads.includes(baseNameOf(place)));
 }

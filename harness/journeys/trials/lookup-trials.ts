@@ -6,7 +6,7 @@ import { routeAt } from "../../model/run/outbound.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
-import { takeSteps } from "../play/play-steps.ts";
+import { takeSteps } from "../play/steps/play-steps.ts";
 import { isShared, type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import { tryAll } from "./own-trials.ts";
 import { effectAlone } from "./requests/lone-effect.ts";
@@ -39,9 +39,11 @@ async function failedLookups({ run: { plays, name } }: JourneyRoute, at: Handler
     const play = await plays.begin(lost);
     if (!(await takeSteps(play, 0)) || play.open.length === 0) return [];
     await play.ageTo(agedMs, false);
-    const { length } = plays.target.gate.heard;
+    const { length } = plays.target.gate.observed;
     await play.send([name], 0);
-    const lookups = plays.target.gate.heard.slice(length).filter((one) => one.at.kind === "lookup" && !one.at.isLate);
+    const lookups = plays.target.gate.observed
+      .slice(length)
+      .filter((one) => one.at.kind === "lookup" && !one.at.isLate);
     await plays.lookBeforeJobs(play);
     if (play.guesses.length > 0) return [];
     if (play.open.length === 0)

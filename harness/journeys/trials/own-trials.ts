@@ -6,11 +6,6 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import type { CleanPlay, Start } from "../play/clean-plays.ts";
-import { isInJob } from "../play/findings.ts";
-import { ANY_TABLE } from "../play/polls.ts";
-import type { RouteRun } from "../play/route-run.ts";
-import { isHeard, LEFT_BY_QUICK, UNHEARD } from "./common-gaps.ts";
 import {
   burstTrials,
   earlySuccessTrials,
@@ -22,7 +17,12 @@ import {
   lostCommitTrials,
   lostResponseTrial,
   sequenceTrial,
-} from "./plans/route-plans.ts";
+} from "../plans/route-plans.ts";
+import { ANY_TABLE } from "../play/background/polls.ts";
+import type { CleanPlay, Start } from "../play/clean/clean-plays.ts";
+import { isInJob } from "../play/findings.ts";
+import type { RouteRun } from "../play/route-run.ts";
+import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 
 /** For a quick run of a route that needs a restart before each play. */
 const BURSTS_WITH_RESTARTS = 2;
@@ -77,7 +77,7 @@ export async function tryBursts(run: RouteRun, { isQuick }: Extent): Promise<voi
 
 export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  await tryUnheardWrites(run, handler, extent);
+  await tryUnobservedWrites(run, handler, extent);
   await noteUntriedWrites(run, handler);
   await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
@@ -98,7 +98,7 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const facts = { isOnce, stops: run.findings.stops, records };
   const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
   const plans = killTrials(own, extent.isQuick, facts);
-  if (plans.length === 0) run.noteGap("crash", "limit", isHeard(handler) ? LEFT_BY_QUICK : UNHEARD);
+  if (plans.length === 0) run.noteGap("crash", "limit", isObserved(handler) ? LEFT_BY_QUICK : UNOBSERVED);
   await tryAll(run, plans);
 }
 
@@ -123,8 +123,8 @@ export async function tryHolds(run: RouteRun, plans: readonly TrialPlan[], { poi
   }
 }
 
-/** No proxy hears SQLite, so a write there is known by what it does to its table. */
-async function tryUnheardWrites(run: RouteRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
+/** No proxy observes SQLite, so a write there is known by what it does to its table. */
+async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
   const writes = changes.flatMap(({ place, kind }) => {
@@ -140,10 +140,10 @@ async function tryUnheardWrites(run: RouteRun, { member, points }: Handler, { is
     return;
   }
   const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));
-  const unheard = [...distinct.values()].map(
+  const unobserved = [...distinct.values()].map(
     (one) => ({ at: { kind: "write", ...one }, tables: [], isDurable: false }) as const,
   );
-  for (const [place, same] of grouped(unheard, ({ at }) => at.place)) {
+  for (const [place, same] of grouped(unobserved, ({ at }) => at.place)) {
     const plans = errorTrials({ member, points: same }, isQuick);
     const isGuess = has(place, "delete") && has(place, "insert");
     const played = [];

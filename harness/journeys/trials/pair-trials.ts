@@ -1,11 +1,5 @@
 /** Races and orders that the test never made. The rows that two requests read and write choose the pairs. */
 import { baseNameOf } from "../../model/run/writes.ts";
-import { changedRows, holds } from "../play/checkpoint.ts";
-import type { FixedRequest } from "../play/play.ts";
-import { fieldsOf } from "../record/exact-request.ts";
-import type { JourneyRequest } from "../record/journey-requests.ts";
-import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
-import { type Extent, handlerOf, tryAll, tryHolds } from "./own-trials.ts";
 import {
   afterFirstEffect,
   burstTrials,
@@ -13,7 +7,13 @@ import {
   heldTrials,
   sequenceTrial,
   twoJobTrials,
-} from "./plans/route-plans.ts";
+} from "../plans/route-plans.ts";
+import type { FixedRequest } from "../play/play.ts";
+import { changedRows, holds } from "../play/state/checkpoint.ts";
+import { fieldsOf } from "../record/exact-request.ts";
+import type { JourneyRequest } from "../record/journey-requests.ts";
+import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
+import { type Extent, handlerOf, tryAll, tryHolds } from "./own-trials.ts";
 import { siblingsOf } from "./requests/siblings.ts";
 import { isRefusedForSession } from "./requests/used-sessions.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";

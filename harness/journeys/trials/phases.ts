@@ -171,7 +171,7 @@ const ERRORS: readonly ListedPhase[] = [
     scenarios: ["disconnect-during-call", "client-disconnects"],
   },
   { title: "jobs that give up", situation: "errors", play: tryOutages, scenarios: ["late-calls-fail"] },
-  // The errors show which stored times must not age. The first environment has had the most time to hear a cleanup.
+  // The errors show which stored times must not age. The first environment has had the most time to observe a cleanup.
   {
     title: "old keys",
     situation: "expiry",
@@ -219,19 +219,19 @@ export function phasesUpTo(tier: number): readonly ListedPhase[] {
 
 export const PHASES = phasesUpTo(TIERS.length - 1);
 
-export function isDue({ scenarios }: ListedPhase, choice: ScenarioChoice | undefined): boolean {
+export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice | undefined): boolean {
   return scenarios === undefined || isChosen(scenarios, choice);
 }
 
 /** At most one sentence. */
 export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
   const titles = (all: readonly { title: string }[]): string => all.map(({ title }) => title).join(", ");
-  const left = PHASES.filter((one) => !isDue(one, choice));
-  const due = PHASES.filter((one) => one.scenarios && isDue(one, choice));
+  const left = PHASES.filter((one) => !isPhaseChosen(one, choice));
+  const chosen = PHASES.filter((one) => one.scenarios && isPhaseChosen(one, choice));
   if (left.length === 0) return [];
   return [
     choice?.only
-      ? `--only left out all trials but ${titles([{ title: "repeats" }, ...due])}`
+      ? `--only left out all trials but ${titles([{ title: "repeats" }, ...chosen])}`
       : `--except left out ${titles(left)}`,
   ];
 }

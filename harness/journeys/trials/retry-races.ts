@@ -4,13 +4,13 @@
  */
 
 import { trialOf } from "../../plan/trials/trial-steps.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
-import { failAt } from "../play/play-steps.ts";
-import { isSamePoint } from "../play/point-names.ts";
+import { isSamePoint } from "../play/gate/point-names.ts";
+import { failAt } from "../play/steps/play-steps.ts";
 import type { Phase } from "./journey-route.ts";
 import { effectPoint } from "./keys/key-experiments.ts";
 import { handlerOf } from "./own-trials.ts";
-import type { HeardPoint } from "./plans/route-plans.ts";
 
 const POINTS_MAX = { quick: 2, whole: 6 };
 
@@ -20,7 +20,7 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
   if (at?.statement === undefined) return;
   const fault = { id: at.kind === "call" ? "call-failed" : "write-refused", at } as const;
   const failing = { do: "fail", member: name, fault } as const;
-  let heard: readonly HeardPoint[] = [];
+  let observed: readonly ObservedStep[] = [];
   let aged: { readonly agedMs: number } | undefined;
   await plays.send(trialOf("clean", [failing]), async (play) => {
     if (!(await failAt(play, failing)) || play.open.length === 0) return;
@@ -30,13 +30,13 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
       plays.target.gate.reset();
       await play.send([name], 0);
       if (agedMs > 0 && play.open.length > 0) continue;
-      heard = [...plays.target.gate.heard];
+      observed = [...plays.target.gate.observed];
       if (agedMs > 0) aged = { agedMs };
       if (play.open.length === 0 || play.isHanging) return;
     }
   });
   const usual = (await handlerOf(run, name)).points.map((one) => one.at.statement?.name);
-  const own = heard.filter(
+  const own = observed.filter(
     ({ at: one }) => one.kind === "write" && !one.isLate && !usual.includes(one.statement?.name),
   );
   const race = { do: "overtake", members: [name, name], ...aged } as const;
@@ -46,7 +46,7 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
     { ...race, at: one.at, untilPassed: true as const },
   ]);
   const isTakeover = aged !== undefined || own.length > 0;
-  const atEffect = isTakeover && heard.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
+  const atEffect = isTakeover && observed.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
   // A sweep of the service may take an old key over before the retry does.
   const isGuess = aged !== undefined && plays.target.polls.size > 0;
   for (const step of [...atTakeover, ...atEffect]) await run.try(trialOf("fault", [failing, step]), { isGuess });

@@ -5,11 +5,11 @@
 
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { withoutIds } from "../../model/target/operation.ts";
-import type { CleanPlay } from "../play/clean-plays.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import type { CleanPlay } from "../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../play/play.ts";
 import { hasOwnKey, type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import { tryAll } from "./own-trials.ts";
-import { sequenceTrial } from "./plans/route-plans.ts";
 import { effectAlone } from "./requests/lone-effect.ts";
 import { otherFieldsOf } from "./requests/other-fields.ts";
 import { withNewValues } from "./requests/siblings.ts";

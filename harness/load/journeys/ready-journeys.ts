@@ -6,7 +6,7 @@ import { type Backends, serversIn, urlOf } from "../../environment/backend.ts";
 import { Environment } from "../../environment/environment.ts";
 import { Journal } from "../../history/journal.ts";
 import { makeLogs } from "../../history/report-directory.ts";
-import { RestorableTarget } from "../../journeys/play/restorable-target.ts";
+import { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";

@@ -1,9 +1,10 @@
 /** Makes the experiments of a run on a recording, so that a load gives each table the same role. */
-import { CleanPlays } from "../../journeys/play/clean-plays.ts";
-import type { RestorableTarget } from "../../journeys/play/restorable-target.ts";
+
+import { sequenceTrial } from "../../journeys/plans/route-plans.ts";
+import { CleanPlays } from "../../journeys/play/clean/clean-plays.ts";
+import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
 import { isPage, rolesIn } from "../../journeys/record/route-facts.ts";
-import { sequenceTrial } from "../../journeys/trials/plans/route-plans.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { StateChange, Varying } from "../../model/run/state-changes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";

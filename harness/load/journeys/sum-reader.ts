@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { RecentMap } from "../../core/recent-map.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
-import { type OpenedStores, openStores } from "../../journeys/play/open-stores.ts";
+import { type OpenedStores, openStores } from "../../journeys/play/service/open-stores.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { PostgresGroups } from "./postgres-groups.ts";

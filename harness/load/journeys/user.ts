@@ -1,7 +1,7 @@
 /** One virtual user: the values that are its own, and what each response means for it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { fieldText } from "../../core/field.ts";
-import { readingOf } from "../../journeys/play/readings.ts";
+import { readingOf } from "../../journeys/play/responses/readings.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";

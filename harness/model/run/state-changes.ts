@@ -30,8 +30,8 @@ export type StateDifference = { readonly change: StateChange } & (
   | {
       readonly side: "other";
       readonly column: string;
-      readonly found: string | null;
-      readonly due: string | null;
+      readonly actual: string | null;
+      readonly expected: string | null;
       /** Only for two times of one day: how many seconds later the found one is. */
       readonly laterBy?: number;
     }
@@ -39,15 +39,15 @@ export type StateDifference = { readonly change: StateChange } & (
 
 type Changes = readonly StateChange[];
 
-export function differencesBetween(found: Changes, due: Changes, varying: Varying): readonly StateDifference[] {
+export function differencesBetween(actual: Changes, expected: Changes, varying: Varying): readonly StateDifference[] {
   const byRow = (all: Changes) =>
     grouped(
       all.filter(({ place }) => varying[place] !== "write"),
       ({ kind, place, row }) => `${kind} ${place} ${row}`,
     );
-  const [ofFound, ofDue] = [byRow(found), byRow(due)];
-  return [...new Set([...ofFound.keys(), ...ofDue.keys()])].flatMap((row) =>
-    differencesAmong(ofFound.get(row) ?? [], ofDue.get(row) ?? [], varying),
+  const [ofActual, ofExpected] = [byRow(actual), byRow(expected)];
+  return [...new Set([...ofActual.keys(), ...ofExpected.keys()])].flatMap((row) =>
+    differencesAmong(ofActual.get(row) ?? [], ofExpected.get(row) ?? [], varying),
   );
 }
 
@@ -58,7 +58,7 @@ export function siteOfDifference({ change: { place }, column }: StateDifference)
 
 export function differenceInWords(difference: StateDifference): string {
   if (difference.side === "other")
-    return `${siteOfDifference(difference)} is ${valueInWords(difference.found)}, not ${valueInWords(difference.due)}`;
+    return `${siteOfDifference(difference)} is ${valueInWords(difference.actual)}, not ${valueInWords(difference.expected)}`;
   const { kind, place } = difference.change;
   const thing = kind === "call" ? "call to" : kind === "delete" ? "delete from" : "row in";
   return difference.side === "extra" ? `there is one more ${thing} ${place}` : `a ${thing} ${place} is missing`;
@@ -73,10 +73,10 @@ export function isNumeric(value: string | null | undefined): boolean {
 }
 
 /** New rows have no identity, so equal ones are paired first, and then the most similar ones. */
-function differencesAmong(found: Changes, due: Changes, varying: Varying): readonly StateDifference[] {
-  const [extra, missing] = [new Set(found), new Set(due)];
-  for (const one of found) {
-    const twin = due.find((other) => missing.has(other) && otherCells(one, other, varying).length === 0);
+function differencesAmong(actual: Changes, expected: Changes, varying: Varying): readonly StateDifference[] {
+  const [extra, missing] = [new Set(actual), new Set(expected)];
+  for (const one of actual) {
+    const twin = expected.find((other) => missing.has(other) && otherCells(one, other, varying).length === 0);
     if (twin !== undefined && missing.delete(twin)) extra.delete(one);
   }
   const paired = [...extra]
@@ -91,26 +91,37 @@ function differencesAmong(found: Changes, due: Changes, varying: Varying): reado
 }
 
 function otherCells(change: StateChange, other: StateChange, varying: Varying): readonly StateDifference[] {
-  const ofFound = change.was || other.was ? { ...change.was, ...other.was, ...change.cells } : change.cells;
-  const ofDue = change.was || other.was ? { ...change.was, ...other.was, ...other.cells } : other.cells;
-  const columns = [...Object.keys(ofFound), ...Object.keys(ofDue).filter((column) => !Object.hasOwn(ofFound, column))];
+  const ofActual = change.was || other.was ? { ...change.was, ...other.was, ...change.cells } : change.cells;
+  const ofExpected = change.was || other.was ? { ...change.was, ...other.was, ...other.cells } : other.cells;
+  const columns = [
+    ...Object.keys(ofActual),
+    ...Object.keys(ofExpected).filter((column) => !Object.hasOwn(ofActual, column)),
+  ];
   return columns.flatMap((column) => {
-    const [found, due] = [ofFound[column] ?? null, ofDue[column] ?? null];
-    if (found === due && !change.times?.[column] && !other.times?.[column]) return [];
+    const [actual, expected] = [ofActual[column] ?? null, ofExpected[column] ?? null];
+    if (actual === expected && !change.times?.[column] && !other.times?.[column]) return [];
     const varies = varying[`${change.place}.${column}`];
-    const isEqual = found === due || varies === "write" || (varies === "value" && found !== null && due !== null);
-    if (!isEqual) return { change, side: "other", column, found, due };
+    const isEqual =
+      actual === expected || varies === "write" || (varies === "value" && actual !== null && expected !== null);
+    if (!isEqual) return { change, side: "other", column, actual, expected };
     return varies === undefined ? otherTime(change, column, change, other) : [];
   });
 }
 
 /** For cells with the same day. A change that is left out has kept the time of the checkpoint. */
 function otherTime(change: StateChange, column: string, ...sides: (StateChange | undefined)[]): StateDifference | [] {
-  const [found, due] = sides.map((one) => one?.times?.[column]);
+  const [actual, expected] = sides.map((one) => one?.times?.[column]);
   const isKept = sides.some((one) => one?.cells[column] === undefined);
-  if (found && due ? isSameDeadline(found, due) : !(found ?? due) || !isKept) return [];
-  const laterBy = (found?.ahead ?? 0) - (due?.ahead ?? 0);
-  return { change, side: "other", column, found: deadlineInWords(found), due: deadlineInWords(due), laterBy };
+  if (actual && expected ? isSameDeadline(actual, expected) : !(actual ?? expected) || !isKept) return [];
+  const laterBy = (actual?.ahead ?? 0) - (expected?.ahead ?? 0);
+  return {
+    change,
+    side: "other",
+    column,
+    actual: deadlineInWords(actual),
+    expected: deadlineInWords(expected),
+    laterBy,
+  };
 }
 
 function unpaired(change: StateChange, side: "extra" | "missing", varying: Varying): readonly StateDifference[] {
@@ -121,7 +132,7 @@ function unpaired(change: StateChange, side: "extra" | "missing", varying: Varyi
     if (varies === "write" || (old === value && varies !== undefined)) return [];
     if (old === value)
       return otherTime(change, column, ...(side === "extra" ? [change, undefined] : [undefined, change]));
-    const [found, due] = side === "extra" ? [value, old] : [old, value];
-    return { change, side: "other", column, found, due };
+    const [actual, expected] = side === "extra" ? [value, old] : [old, value];
+    return { change, side: "other", column, actual, expected };
   });
 }

@@ -1,6 +1,6 @@
 /** Makes values of a recorded form that never repeat. Random ones would: eight hex digits do after 65,000 users. */
 import { randomInt, randomUUID } from "node:crypto";
-import { epochMsOf } from "../../journeys/play/stored-times.ts";
+import { epochMsOf } from "../../journeys/play/state/stored-times.ts";
 import { UUID } from "../linking/unique-values.ts";
 
 /** So many characters at the end of a word hold the count. */

@@ -3,7 +3,7 @@
  * it differs in the same way, or else the test has made it up. For an equal value, only a play shows what it needs.
  */
 import { grouped } from "../../core/grouped.ts";
-import { epochMsOf, TIME } from "../../journeys/play/stored-times.ts";
+import { epochMsOf, TIME } from "../../journeys/play/state/stored-times.ts";
 import { wholeBodyOf } from "../../journeys/record/exact-request.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { AMOUNT } from "../linking/keyed.ts";

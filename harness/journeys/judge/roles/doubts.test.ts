@@ -9,8 +9,8 @@ const call = (route: string, cells = {}): StateChange => ({ place: `${route} at 
 const order = () => row("orders", { total: "30" });
 
 function levelIn(judged: RouteGroup, trial: RouteTrial) {
-  const found = assess(judged, trial);
-  return found && levelOf(found);
+  const assessment = assess(judged, trial);
+  return assessment && levelOf(assessment);
 }
 
 describe("a call that a repeat makes again", () => {

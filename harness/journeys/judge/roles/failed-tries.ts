@@ -12,7 +12,7 @@ import { movesAmount } from "./quantities.ts";
 const FAILED =
   /(^|[_.-])(fail(ed|ure)?|declined|cancell?ed|error(ed)?|refused|rejected|duplicated?|ignored|skipped|abandoned|void(ed)?|stale|expired)($|[_.-])/i;
 
-type Found = Comparison & { readonly difference: StateDifference };
+type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 /** The row says itself that it had no effect, as a payment with the status `failed` does. */
 export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
@@ -20,16 +20,16 @@ export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
 }
 
 /** After a plain retry, a row with an amount needs the word in its status. */
-export function looksLikeFailedTry({ group, trial, clean, difference }: Found): boolean {
+export function looksLikeFailedTry({ group, trial, clean, difference }: DifferenceContext): boolean {
   const { change } = difference;
   const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
   if (!isTry || !isExtraRow(difference) || usualRows(group, clean, change.place).some(saysFailed)) return false;
   return movesAmount(group, difference) && failedTriesIn(trial) === 0 ? hasFailedStatus(change) : saysFailed(change);
 }
 
-export function isFailedTry(found: Found): boolean {
-  const { group, trial, difference, differences } = found;
-  if (!looksLikeFailedTry(found)) return false;
+export function isFailedTry(context: DifferenceContext): boolean {
+  const { group, trial, difference, differences } = context;
+  if (!looksLikeFailedTry(context)) return false;
   if (!movesAmount(group, difference)) return true;
   const { change } = difference;
   const rows = differences.filter((one) => isExtraRow(one) && one.change.place === change.place);

@@ -83,7 +83,7 @@ function isCountOfVisits(group: RouteGroup, difference: StateDifference): boolea
   const others = Object.entries(change.cells).filter(([name]) => name !== column);
   if (change.kind !== "update" || others.length === 0 || others.some(([, value]) => value !== "<today>")) return false;
   const again = writesOfRepeat(group).find((one) => siteOfDifference(one) === siteOfDifference(difference));
-  const isOneMore = again?.side === "other" && Number(again.found) - Number(again.due) === 1;
+  const isOneMore = again?.side === "other" && Number(again.actual) - Number(again.expected) === 1;
   return isOneMore && !isNamedAsQuantity(column) && isOfEachTry(group, change.place);
 }
 
@@ -149,7 +149,7 @@ function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clea
 function likeBestEffort(difference: StateDifference, { group, trial, clean }: Comparison): string | undefined {
   const { change, side } = difference;
   const { onceBy, unread, varying, repeat } = group.restored;
-  const isOtherText = side === "other" && [difference.found, difference.due].every((one) => one?.startsWith("["));
+  const isOtherText = side === "other" && [difference.actual, difference.expected].every((one) => one?.startsWith("["));
   const isOfNewRow = change.kind === "insert" && (side !== "other" || isOtherText);
   // A log describes the work in a document, with its amounts.
   const amounts = namedAmountsIn(change, varying).filter((one) => !(one.includes("/") && mayBeLog(change.place)));

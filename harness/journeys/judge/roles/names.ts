@@ -58,11 +58,12 @@ export function namedAmountsIn({ place, cells }: StateChange, varying: Varying):
 
 export function isOtherAmount(difference: StateDifference): boolean {
   const { side, column } = difference;
-  return side === "other" && isNamedAsAmount(column) && isNumeric(difference.found) && isNumeric(difference.due);
+  return side === "other" && isNamedAsAmount(column) && isNumeric(difference.actual) && isNumeric(difference.expected);
 }
 
 /** It differs by one, and is named as a count or a serial number. */
 export function isCountOfRequests(difference: StateDifference): boolean {
-  const isByOne = difference.side === "other" && Math.abs(Number(difference.found) - Number(difference.due)) === 1;
+  const isByOne =
+    difference.side === "other" && Math.abs(Number(difference.actual) - Number(difference.expected)) === 1;
   return isByOne && /^num_|(^|_)(count|counter|views|seq|sequence|number)$/.test(snakeCased(difference.column ?? ""));
 }

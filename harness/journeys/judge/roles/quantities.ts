@@ -30,7 +30,7 @@ export function mayHaveQuantity(group: RouteGroup, difference: StateDifference):
 /** For what a repeat writes again. A number that only grows by one is a count of requests, unless its name says more. */
 export function movesAmount(group: RouteGroup, difference: StateDifference): boolean {
   if (difference.side === "other") {
-    const isOneMore = Number(difference.found) - Number(difference.due) === 1;
+    const isOneMore = Number(difference.actual) - Number(difference.expected) === 1;
     return (
       hasClearQuantity(group, difference) &&
       (!isOneMore || isNamedAsQuantity(`${difference.change.place}_${difference.column}`))
@@ -61,7 +61,7 @@ export function amountOfCall({ cells }: StateChange): string | undefined {
 
 /** Its two values are numbers, and the schema does not call them ids. */
 export function isOtherNumber({ restored }: RouteGroup, difference: StateDifference): boolean {
-  if (difference.side !== "other" || !isNumeric(difference.found) || !isNumeric(difference.due)) return false;
+  if (difference.side !== "other" || !isNumeric(difference.actual) || !isNumeric(difference.expected)) return false;
   return restored.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
 }
 
@@ -100,7 +100,10 @@ function numbersIn(group: RouteGroup, difference: StateDifference) {
   if (difference.side !== "other") return numbersOfRow(group, change);
   // Either side may have the number, and the other cells of a changed row are not at stake.
   const others = change.kind === "update" ? [] : numbersOfRow(group, change).filter((one) => one.column !== column);
-  return [...others, ...[difference.found, difference.due].flatMap((value) => numberOf(group, change, column, value))];
+  return [
+    ...others,
+    ...[difference.actual, difference.expected].flatMap((value) => numberOf(group, change, column, value)),
+  ];
 }
 
 /** A row with a document has hundreds of cells, and each of its differences asks for them. */

@@ -33,19 +33,19 @@ export function amountIn(group: RouteGroup, difference: StateDifference): string
 }
 
 function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "other" }): Damage {
-  const { change, column, found, due, laterBy } = difference;
+  const { change, column, actual, expected, laterBy } = difference;
   if (isState(column)) return "undone-state";
   if (laterBy !== undefined) return "wrong-amount";
   if (isOtherNumber(group, difference)) return isId(column) ? "undone-state" : "wrong-amount";
   // A long text is hashed. A state is short.
-  const isText = [found, due].some((value) => value?.startsWith("["));
+  const isText = [actual, expected].some((value) => value?.startsWith("["));
   return change.kind === "update" && !isText && !isBookkeeping(column) ? "undone-state" : "other";
 }
 
 function ranksOf(group: RouteGroup, difference: StateDifference): readonly number[] {
   const { change, column = "" } = difference;
   const { route, evidence } = group.restored;
-  const size = difference.side === "other" ? Math.abs(Number(difference.found) - Number(difference.due)) : 0;
+  const size = difference.side === "other" ? Math.abs(Number(difference.actual) - Number(difference.expected)) : 0;
   return [
     DAMAGES.indexOf(damageOf(group, difference)),
     Number(isCopyOfWork(change.place)) + Number(/audit/i.test(change.place)),

@@ -1,7 +1,7 @@
 /** Makes the times that a play has stored older, so that leases run out and delayed jobs become due without a wait. */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { Play } from "../play.ts";
-import { POLL_MS_MAX } from "../restorable-target.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { AGES_MS, type Ending, isWrong, patienceMsOf } from "./ending.ts";
 import { needsRetry, type Retries } from "./retrying.ts";
 import { settledReview } from "./settling.ts";
@@ -33,7 +33,7 @@ function mayAgeHelp({ trial: { plan } }: Play, review: TrialReview): boolean {
 /** Only a poll, a retry, or a queue can notice an age. */
 async function isAgeNoticed({ play, scheduled }: Ending, retries: Retries): Promise<boolean> {
   const { polls, jobs } = play.setting.target;
-  const hasPoll = polls.size > 0 || unheardPollMsOf(play) > 0;
+  const hasPoll = polls.size > 0 || unobservedPollMsOf(play) > 0;
   const hasRetry = play.open.length > 0 || scheduled !== undefined || retries.isRepeatBlocked;
   return hasPoll || hasRetry || jobs.areOpen();
 }
@@ -50,13 +50,13 @@ async function ageTo(ms: number, ending: Ending, retries: Retries): Promise<Tria
   await play.ageTo(ms);
   // A claim that has kept the repeat waiting is free now.
   if (retries.isRepeatBlocked) retries.allowRepeatAgain();
-  let review = await settledReview(ending, unheardPollMsOf(play));
+  let review = await settledReview(ending, unobservedPollMsOf(play));
   if (retries.isRepeatBlocked && !isWrong(review)) review = await retries.finalRepeat(review);
   return needsRetry(review) ? retries.again(review) : review;
 }
 
-/** No proxy hears the polls of SQLite, so they get real time. */
-function unheardPollMsOf({ end, trial, setting }: Play): number {
+/** No proxy observes the polls of SQLite, so they get real time. */
+function unobservedPollMsOf({ end, trial, setting }: Play): number {
   const isPatient = end.isSecondPlay && trial.plan.kind === "fault";
   return isPatient && setting.tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;
 }

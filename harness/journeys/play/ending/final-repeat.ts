@@ -3,7 +3,7 @@
  * such a repeat shows whether that does harm.
  */
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
-import type { CleanPlays } from "../clean-plays.ts";
+import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
 
 /** True: it has changed more than a plain repeat does, so the trial needs another look. */
@@ -22,8 +22,8 @@ export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean
   // The job of the trial may have ended meanwhile.
   const { sent } = play.record();
   const ends = plays.trials.filter(({ end }) => end.beforeJobs && plays.isEqual(end.beforeJobs, before));
-  const isUsual = [before, ...ends.map(({ end }) => end.changes)].some((due) =>
-    plays.differences(after, due, sent).every((one) => usual.includes(siteOfDifference(one))),
+  const isUsual = [before, ...ends.map(({ end }) => end.changes)].some((expected) =>
+    plays.differences(after, expected, sent).every((one) => usual.includes(siteOfDifference(one))),
   );
   if (isUsual) play.end.changes = before;
   else play.end.beforeRepeat ??= before;

@@ -1,7 +1,7 @@
 /** Lets the service finish its work, and then reviews the play. Each step that ends a play uses this. */
 import { until } from "../../../environment/until.ts";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
-import { POLL_MS_MAX } from "../restorable-target.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { comesBackMsOf, type Ending } from "./ending.ts";
 
 /** A second play waits for slower polls too. */

@@ -4,7 +4,7 @@ import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
-import type { RestorableTarget } from "../../play/restorable-target.ts";
+import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { findWriters, type Stretch, type Writer } from "../find-writers.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import type { RecordedTest } from "../record-test.ts";

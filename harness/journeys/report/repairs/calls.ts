@@ -7,12 +7,12 @@ import type { Repair, Seen } from "./seen.ts";
 
 export function unstableProviderKey({ deeds, wrong, group }: Seen): Repair | undefined {
   const place = wrong.find(({ change, side }) => change.kind === "call" && side === "extra")?.change.place ?? "";
-  const due = cleanOf(group, [group.name])?.end.changes.filter((change) => change.place === place).length;
+  const expected = cleanOf(group, [group.name])?.end.changes.filter((change) => change.place === place).length;
   const calls = deeds.filter(isCall).filter((one) => isLasting(one) && isAt(one, [place]));
   const [pair] = calls.flatMap((one, at) =>
     calls
       .slice(at + 1)
-      .flatMap((other) => (due === 1 || hasSameValues(one, other) ? { one: one.step, other: other.step } : [])),
+      .flatMap((other) => (expected === 1 || hasSameValues(one, other) ? { one: one.step, other: other.step } : [])),
   );
   if (pair === undefined || pair.one.hasIgnoredKey || place in group.restored.faultMay) return undefined;
   const [key, otherKey] = [pair.one, pair.other].map((one) => one.key ?? one.undeclaredKey);

@@ -54,14 +54,14 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
     !isSurplus(worst) &&
     update.step.writes.includes(baseNameOf(worst.change.place));
   const isInserted = missed.step.text.startsWith("insert");
-  const found = { ...stale, write: update ?? own[0] };
-  if (isOverwritten) return { ...found, kind: "overwrite" };
+  const check = { ...stale, write: update ?? own[0] };
+  if (isOverwritten) return { ...check, kind: "overwrite" };
   // A service may also count the rows that it gets.
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
-  if (isInserted && isWrong("extra") && isCount) return { ...found, kind: "sum" };
-  if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...found, kind: "absence" };
-  if (isSet && (isOfEffect || isWrong("other"))) return { ...found, kind: "state" };
-  return { ...found, kind: "other" };
+  if (isInserted && isWrong("extra") && isCount) return { ...check, kind: "sum" };
+  if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...check, kind: "absence" };
+  if (isSet && (isOfEffect || isWrong("other"))) return { ...check, kind: "state" };
+  return { ...check, kind: "other" };
 }
 
 function likeliest(checks: readonly StaleCheck[]): StaleCheck | undefined {

@@ -1,18 +1,18 @@
 /**
  * Turns moves into the steps of a trial. A takeover sends statements that no clean play has. So before a fault or a pause
- * is placed, a probe plays the steps so far and one plain request, and hears what that request does.
+ * is placed, a probe plays the steps so far and one plain request, and observes what that request does.
  */
 import type { GeneratedPlan, GeneratedStep } from "../../../model/run/generated-plan.ts";
 import { RUNS_MAX } from "../../../model/run/tolerances.ts";
 import { type HandlerFault, isOverlap } from "../../../model/run/trial-plan.ts";
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
-import { takeGeneratedSteps } from "../../play/generated-steps.ts";
+import { generatedTrial } from "../../plans/generated-plans.ts";
+import { leasePoints } from "../../plans/lease-plans.ts";
+import { errorTrials, type Handler, killTrials, type ObservedStep } from "../../plans/route-plans.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { takeGeneratedSteps } from "../../play/steps/generated-steps.ts";
 import { handlerOf } from "../own-trials.ts";
-import { generatedTrial } from "../plans/generated-plans.ts";
-import { leasePoints } from "../plans/lease-plans.ts";
-import { errorTrials, type Handler, type HeardPoint, killTrials } from "../plans/route-plans.ts";
 import { AGEINGS_MAX, type Ingredients } from "./ingredients.ts";
 import { chosen, type Move } from "./moves.ts";
 
@@ -27,7 +27,7 @@ export class Composer {
   readonly #ingredients: Ingredients;
   readonly #mayKill: boolean;
   /** By the words of a probe: what its last request did. */
-  readonly #probes = new Map<string, readonly HeardPoint[]>();
+  readonly #probes = new Map<string, readonly ObservedStep[]>();
   /** The pauses in which a claim is committed and not locked. */
   readonly #expiring = new WeakSet<GeneratedStep>();
 
@@ -100,7 +100,7 @@ export class Composer {
     return fault && { do: "fail", member: handler.member, fault, ...(hasDuplicate && { hasDuplicate }) };
   }
 
-  async #pointsOf(before: Steps, plain: GeneratedStep): Promise<readonly HeardPoint[]> {
+  async #pointsOf(before: Steps, plain: GeneratedStep): Promise<readonly ObservedStep[]> {
     const { name, plays } = this.#run;
     const clean = (await handlerOf(this.#run, name)).points;
     if (before.length === 0) return clean;
@@ -109,19 +109,19 @@ export class Composer {
     const known = this.#probes.get(probe.words);
     if (known !== undefined) return known;
     const { gate } = plays.target;
-    let heard: readonly HeardPoint[] = [];
+    let observed: readonly ObservedStep[] = [];
     await plays.send({ ...probe, kind: "clean" }, async (play) => {
       const isReached = await takeGeneratedSteps(play, probe.steps, () => {
         gate.reset();
         return () => {
-          heard = gate.heard.filter(({ at }) => !at.isLate);
+          observed = gate.observed.filter(({ at }) => !at.isLate);
         };
       });
-      if (!isReached) heard = [];
+      if (!isReached) observed = [];
     });
-    const job = heard.some(({ isDurable }) => isDurable) ? clean.filter(({ at }) => at.isLate) : [];
-    this.#probes.set(probe.words, [...heard, ...job]);
-    return [...heard, ...job];
+    const job = observed.some(({ isDurable }) => isDurable) ? clean.filter(({ at }) => at.isLate) : [];
+    this.#probes.set(probe.words, [...observed, ...job]);
+    return [...observed, ...job];
   }
 
   #canBeJudged(steps: Steps): boolean {

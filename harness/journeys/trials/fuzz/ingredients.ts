@@ -1,13 +1,13 @@
 /** Experiments that show what the sequences of a route may have, so that no sequence asks more than the service promises. */
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { errorTrials, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
-import { POLL_MS_MAX } from "../../play/restorable-target.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import { payloadPlans } from "../keys/payload-plans.ts";
 import { handlerOf, tryAll } from "../own-trials.ts";
-import { errorTrials, sequenceTrial } from "../plans/route-plans.ts";
 import { siblingsOf } from "../requests/siblings.ts";
 
 /** In one sequence. A key must be kept for all of them. */

@@ -12,15 +12,15 @@
 import { counted } from "../../../core/counted.ts";
 import { randomOf } from "../../../core/random.ts";
 import type { JourneyFuzz } from "../../../model/run/route-choice.ts";
-import { ControlLost } from "../../play/control.ts";
-import { expiredTokenIn } from "../../play/expired-token.ts";
+import { ControlLost } from "../../play/clean/control.ts";
+import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { hasKill } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { tryBursts, tryRepeat } from "../own-trials.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
-import { cureByRestarts } from "../schedule/restart-cure.ts";
+import { recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { Composer } from "./composer.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 import { RouteSearch } from "./route-search.ts";
@@ -46,7 +46,7 @@ export class JourneySearch {
 
   async playAll(): Promise<void> {
     const journey = this.#journey;
-    await cureByRestarts(journey, this.#routes);
+    await recoverByRestarts(journey, this.#routes);
     if (this.#routes.some(isLost) && journey.slowDown()) await this.#recordAgain(this.#routes.filter(isLost));
     journey.compareRepeats();
     const endsAt = Math.max(this.#fuzz.endsAt, performance.now() + this.#fuzz.leastMs);
@@ -124,7 +124,7 @@ export class JourneySearch {
     const renewed = await journey
       .record(({ name }) => routes.some(({ run }) => run.name === name))
       .catch((error: unknown) => (error instanceof TestFailure ? [] : Promise.reject(error)));
-    await cureByRestarts(journey, renewed);
+    await recoverByRestarts(journey, renewed);
     journey.compareRepeats();
   }
 

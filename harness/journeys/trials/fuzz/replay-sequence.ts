@@ -5,11 +5,11 @@ import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import type { KeptStage } from "../chosen-trials.ts";
 import { tryAll } from "../own-trials.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
-import { cureByRestarts } from "../schedule/restart-cure.ts";
+import { recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 
 export async function replaySequence(journey: JourneyRun, group: string, plan: GeneratedPlan, { keep }: KeptStage) {
-  await cureByRestarts(journey, await journey.record(({ name }) => name === group));
+  await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
   const { run } = route;

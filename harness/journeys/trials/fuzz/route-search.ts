@@ -71,8 +71,8 @@ async function smallerFailures(
   const holds = async (moves: Move[]) => !(await fails(moves).catch((error: unknown) => void errors.push(error)));
   const property = fc.asyncProperty(arbitraryMoves, holds);
   // One pass does not return to a move that has become unnecessary.
-  for (let [moves, found] = [failed.moves, -1]; smaller.length > found; ) {
-    found = smaller.length;
+  for (let [moves, countBefore] = [failed.moves, -1]; smaller.length > countBefore; ) {
+    countBefore = smaller.length;
     moves = (await fc.check(property, { examples: [[moves]], numRuns: 1 })).counterexample?.[0] ?? moves;
   }
   if (errors.length > 0) throw errors[0];

@@ -61,8 +61,8 @@ export class KeyChecks implements Disposable {
     for (const scenario of SCENARIOS.filter(({ injectsFault = false }) => injectsFault === withFaults)) {
       const { id } = scenario;
       const isPromised = contract !== undefined && scenario.isPromised(contract);
-      const isDue = (isPromised || scenario.isAlwaysShown) && isChosen([id], this.#choice);
-      if (!isDue || checks.some((one) => one.scenario === id)) continue;
+      const isWanted = (isPromised || scenario.isAlwaysShown) && isChosen([id], this.#choice);
+      if (!isWanted || checks.some((one) => one.scenario === id)) continue;
       const hasFailed =
         (lacksReplays && !scenario.hasNoRepeat) || (scenario.families ?? []).some((one) => run.hasFailed(one));
       const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);

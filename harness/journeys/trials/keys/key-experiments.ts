@@ -9,11 +9,11 @@ import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
 import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
 import { handlerOf } from "../own-trials.ts";
-import type { HeardPoint } from "../plans/route-plans.ts";
 import { effectAlone } from "../requests/lone-effect.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";
 import { asOtherUsers, copyOf } from "../requests/variants.ts";
@@ -39,15 +39,15 @@ export async function otherPayloads(route: KeyedRoute, most: number): Promise<re
 /** Values that a careless fingerprint takes for the recorded ones, although the route refuses them or acts otherwise. */
 export async function similarPayloads(route: KeyedRoute): Promise<readonly Sent[]> {
   const fields = fieldsOf(route);
-  const found: Sent[] = [];
+  const payloads: Sent[] = [];
   for (const [field, name] of [[fields.find(isNumber), "fraction"] as const, [fields.find(isText), "case"] as const]) {
     if (field === undefined) continue;
     const request = field.set(variedValue(field.value, name));
     const effect = await effectAlone(route, copyOf(route.request, `with a similar ${field.name}`, request));
-    if (effect === "other") found.push({ request, payload: { kind: "changed", field: `/${field.name}` } });
-    else if (effect === "refused") found.push({ request, payload: { kind: "invalid" } });
+    if (effect === "other") payloads.push({ request, payload: { kind: "changed", field: `/${field.name}` } });
+    else if (effect === "refused") payloads.push({ request, payload: { kind: "invalid" } });
   }
-  return found;
+  return payloads;
 }
 
 /** A request whose response repeats a long text. */
@@ -109,22 +109,22 @@ export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefin
   const { records } = run;
   const effects = trial.end.changes.filter(({ place }) => !records.includes(place));
   const tables = effects.map(({ place }) => baseNameOf(place));
-  const isEffect = ({ at, tables: own }: HeardPoint): boolean =>
+  const isEffect = ({ at, tables: own }: ObservedStep): boolean =>
     at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)));
-  const heard = points.find((one) => !one.at.isLate && isEffect(one));
-  if (heard !== undefined || run.plays.tools.stage.running.controls.sqlite === undefined) return heard?.at;
-  // No proxy hears SQLite, so a write there is known by what it does to its table.
+  const observed = points.find((one) => !one.at.isLate && isEffect(one));
+  if (observed !== undefined || run.plays.tools.stage.running.controls.sqlite === undefined) return observed?.at;
+  // No proxy observes SQLite, so a write there is known by what it does to its table.
   return effects.flatMap(({ place, kind }) =>
     kind === "call" ? [] : ({ kind: "write", place, verb: kind } as const),
   )[0];
 }
 
-/** The gate does not hear the calls to Idemproof's processor, so those may come before any point. */
+/** The gate does not observe the calls to Idemproof's processor, so those may come before any point. */
 export async function mayCallFirst(run: RouteRun, { kind }: HandlerPoint): Promise<boolean> {
   const { points, trial } = await run.plays.of([run.name]);
-  const isUnheard =
+  const isUnobserved =
     trial.end.changes.some((one) => one.kind === "call") && points.every(({ at }) => at.kind !== "call");
-  return kind === "call" || isUnheard;
+  return kind === "call" || isUnobserved;
 }
 
 function alone(route: KeyedRoute, sent: Sent) {

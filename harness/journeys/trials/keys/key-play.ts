@@ -15,11 +15,11 @@ import {
   type Outcome,
   sameBody,
 } from "../../../model/target/operation.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
-import { failAt } from "../../play/play-steps.ts";
+import { failAt } from "../../play/steps/play-steps.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { copyOf } from "../requests/variants.ts";
 import { freshKey, withFreshKey, withKey } from "./key-place.ts";
 
@@ -103,7 +103,7 @@ export class KeyPlay {
   async sendWhileHeld(at: HandlerPoint, other: Sent): Promise<(Got & { readonly hasWaited: boolean }) | undefined> {
     let second: Promise<Got> | undefined;
     let [isDone, hasWaited] = [false, false];
-    const spring = async (): Promise<"go"> => {
+    const onHit = async (): Promise<"go"> => {
       second = this.#send(other).finally(() => {
         isDone = true;
       });
@@ -112,7 +112,7 @@ export class KeyPlay {
       hasWaited = !(await until(() => isDone, WAITS_MS + 2 * this.#route.request.tookMs));
       return "go";
     };
-    const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, spring });
+    const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, onHit });
     await this.#send({}).finally(disarm);
     const got = await second;
     await this.#settle();

@@ -2,12 +2,12 @@
 
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
-import type { Start } from "../../play/clean-plays.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { changed, fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { isShared, type JourneyRoute, join, laterThan } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { furtherObjects, makerOf } from "../requests/further-objects.ts";
 import { effectAlone } from "../requests/lone-effect.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";

@@ -2,11 +2,11 @@
 import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
-import type { CleanPlay, Start } from "../../play/clean-plays.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { CleanPlay, Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { fieldsOf } from "../../record/exact-request.ts";
 import { type JourneyRoute, join, laterThan } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../requests/credentials.ts";
 import { effectAlone, UNAUTHORIZED } from "../requests/lone-effect.ts";
 import { asOtherUsers, copyOf, type OfOtherUser, withNewKey } from "../requests/variants.ts";

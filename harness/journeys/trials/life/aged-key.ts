@@ -2,11 +2,11 @@
 
 import { until } from "../../../environment/until.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import type { Checkpoint } from "../../play/checkpoint.ts";
-import { POLL_MS_MAX } from "../../play/restorable-target.ts";
-import type { Sweep } from "../../play/sweeps.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { Sweep } from "../../play/background/sweeps.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { deletesOldRows } from "./cleanup-in-code.ts";
 
 /** Limits for the wait until a statement that deletes comes again. */
@@ -65,7 +65,7 @@ export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
 }
 
 /** The code deletes old rows from the table of its keys, in SQL or through a model, but no such statement has come. */
-export async function hasUnheardCleanup(route: JourneyRoute): Promise<boolean> {
+export async function hasUnobservedCleanup(route: JourneyRoute): Promise<boolean> {
   const { plays, facts } = route.run;
   if ((await sweepsOf(route)).some(({ deletes }) => deletes)) return false;
   const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));

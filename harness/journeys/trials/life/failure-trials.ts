@@ -2,10 +2,10 @@
 import { routeAt } from "../../../model/run/outbound.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { faultTrial, type ObservedStep, sampled } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { type Extent, handlerOf } from "../own-trials.ts";
-import { faultTrial, type HeardPoint, sampled } from "../plans/route-plans.ts";
 import { hasClientKey, noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "./key-life.ts";
 import { claimedPoint } from "./lease-length.ts";
 
@@ -18,8 +18,8 @@ const AMOUNT = /amount|cents|total|price/i;
 export const tryDeadlocks: Phase = async (route, extent) => {
   const { run, request } = route;
   const all = await pointsOf(route, extent, (one) => one.mayDeadlock === true);
-  const due = extent.isQuick ? all.filter(({ isLate }) => request.onceBy && !isLate).slice(-1) : all;
-  for (const at of due) await run.try(faultTrial(run.name, { id: "write-refused", form: "deadlock", at }));
+  const chosen = extent.isQuick ? all.filter(({ isLate }) => request.onceBy && !isLate).slice(-1) : all;
+  for (const at of chosen) await run.try(faultTrial(run.name, { id: "write-refused", form: "deadlock", at }));
 };
 
 export const tryThrottles: Phase = async (route, extent) => {
@@ -32,9 +32,9 @@ export const tryDeclines: Phase = async (route, extent) => {
   const { run, request } = route;
   if (request.onceBy === undefined || request.onceBy === "event") return;
   const { changes } = (await run.plays.of([run.name])).trial.end;
-  const isDue = ({ place, isLate }: HandlerPoint) =>
+  const isWanted = ({ place, isLate }: HandlerPoint) =>
     !isLate && changes.some((one) => one.place === place && isPayment(one));
-  const at = (await callsOf(route, extent)).find(isDue);
+  const at = (await callsOf(route, extent)).find(isWanted);
   if (at === undefined) return;
   const promised = String(settingsOf(route).afterDecline ?? promisesOf(route)?.stored.declined ?? "undocumented");
   const strict = promised === "stored" && ({ isStrict: true } as const);
@@ -54,9 +54,9 @@ export const tryDisconnects: Phase = async (route, extent) => {
   const { run, request } = route;
   if (request.onceBy === undefined) return;
   const calls = await pointsOf(route, extent, ({ at }) => at.kind === "call" && !at.isLate);
-  const due = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
+  const chosen = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
   const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
-  for (const at of extent.isQuick ? due.slice(0, 1) : due)
+  for (const at of extent.isQuick ? chosen.slice(0, 1) : chosen)
     await run.try(faultTrial(run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
 };
 
@@ -78,10 +78,10 @@ export const tryOutages: Phase = async (route, extent) => {
 async function pointsOf(
   { run }: JourneyRoute,
   { isQuick, triesJob }: Extent,
-  isWanted: (point: HeardPoint) => boolean,
+  isWanted: (point: ObservedStep) => boolean,
 ) {
   const { points } = await handlerOf(run, run.name);
-  const isReachable = ({ at }: HeardPoint) => at.statement && !at.isImplicit && (triesJob || !at.isLate);
+  const isReachable = ({ at }: ObservedStep) => at.statement && !at.isImplicit && (triesJob || !at.isLate);
   return sampled(points.filter(isWanted).filter(isReachable), isQuick).map(({ at }) => at);
 }
 

@@ -5,14 +5,14 @@
 import { onceFor } from "../../../core/once-for.ts";
 import { spanText } from "../../../core/span-text.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
-import type { Checkpoint } from "../../play/checkpoint.ts";
+import { leasePoints } from "../../plans/lease-plans.ts";
+import { faultTrial, sequenceTrial } from "../../plans/route-plans.ts";
 import { Play } from "../../play/play.ts";
-import { POLL_MS_MAX, type RestorableTarget } from "../../play/restorable-target.ts";
+import { POLL_MS_MAX, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { effectPoint } from "../keys/key-experiments.ts";
 import { handlerOf } from "../own-trials.ts";
-import { leasePoints } from "../plans/lease-plans.ts";
-import { faultTrial, sequenceTrial } from "../plans/route-plans.ts";
 import { aged } from "./aged-key.ts";
 import { hasClientKey, noteCheck, promisesOf } from "./key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
@@ -33,7 +33,7 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   const leaveOut = (notChecked: string): void => noteCheck(route, "expired-lease", { notChecked });
   const { points } = await handlerOf(run, run.name);
   if (run.plays.restoring.restarts || !points.some(({ commits }) => commits))
-    return leaveOut("Idemproof cannot hear where the service claims its key");
+    return leaveOut("Idemproof cannot observe where the service claims its key");
   const at = await claimedPoint(route);
   if (at === undefined) return noteCheck(route, "expired-lease", { got: NO_WAIT });
   const abandoned = await checkpointAt(route, at);
@@ -59,13 +59,13 @@ export async function claimedPoint({ run }: JourneyRoute): Promise<HandlerPoint 
 
 async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<Checkpoint | undefined> {
   let taken: Promise<Checkpoint | undefined> | undefined;
-  const spring = (): Promise<"go"> => {
+  const onHit = (): Promise<"go"> => {
     // The request may have locked a whole table. The caller reports that.
     taken = plays.target.checkpoint().catch(() => undefined);
     return taken.then(() => "go");
   };
   await plays.send(sequenceTrial("clean", [name]), (play) => {
-    const disarm = plays.target.gate.arm({ at, isAfter: false, spring });
+    const disarm = plays.target.gate.arm({ at, isAfter: false, onHit });
     return play.send([name], 0).finally(disarm);
   });
   await plays.target.jobs.untilDone();

@@ -1,9 +1,9 @@
 /** The repeat comes where the record of its key may be missing: after a crash of the database, or in another database. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Checkpoint } from "../../play/checkpoint.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import { Play } from "../../play/play.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { hasClientKey } from "./key-life.ts";
 
 /** A restore does not wait for its commit to be written. PostgreSQL does that within three times `wal_writer_delay`. */

@@ -1,12 +1,12 @@
 /** Measures for how long a service remembers a key, and repeats the request late in the time that it must last. */
 
 import { spanText } from "../../../core/span-text.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import { Play } from "../../play/play.ts";
-import { POLL_MS_MAX } from "../../play/restorable-target.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
-import { aged, CLEANUP_MS_MAX, hasUnheardCleanup, justCompleted, sweepsOf } from "./aged-key.ts";
+import { aged, CLEANUP_MS_MAX, hasUnobservedCleanup, justCompleted, sweepsOf } from "./aged-key.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "./key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
 
@@ -33,7 +33,7 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   noteCheck(route, "expired-retention", { got: bounds ? `≤ ${spanText(bounds.withinMs)}` : "no cleanup seen" });
   const { points } = await run.plays.of([run.name]);
   const deletesOwnKey = bounds !== undefined && points.some(({ at }) => at.statement?.name.startsWith("delete"));
-  if (!deletesOwnKey && (await hasUnheardCleanup(route))) run.noteGap("expiry", "limit", SLOW_CLEANUP);
+  if (!deletesOwnKey && (await hasUnobservedCleanup(route))) run.noteGap("expiry", "limit", SLOW_CLEANUP);
   const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
   const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
   if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });
@@ -56,9 +56,9 @@ async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | un
   let slowestMs = 0;
   const isForgotten = async (ms: number): Promise<boolean> => {
     const from = performance.now();
-    const found = await runsAgainAfter(route, ms < AGES_MS.lease ? ms : ms + MARGIN_MS.measured, waitMs);
+    const ranAgain = await runsAgainAfter(route, ms < AGES_MS.lease ? ms : ms + MARGIN_MS.measured, waitMs);
     slowestMs = Math.max(slowestMs, performance.now() - from);
-    return found;
+    return ranAgain;
   };
   const withinMs = likely && (await isForgotten(likely.withinMs)) ? likely.withinMs : LONGEST_MS;
   if (withinMs === LONGEST_MS && !(await isForgotten(LONGEST_MS))) return undefined;
@@ -76,8 +76,8 @@ async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): 
   plays.target.gate.reset();
   await play.send([name], 0);
   // A job that the age has made due writes too, but not as a part of the request.
-  const { heard } = plays.target.gate;
-  const isReplay = heard.length > 0 && heard.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
+  const { observed } = plays.target.gate;
+  const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
   if (isReplay || play.open.length > 0) return false;
   await plays.lookBeforeJobs(play);
   if ((await plays.of([name])).points.some(({ at }) => at.isLate))

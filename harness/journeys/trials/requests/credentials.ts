@@ -5,11 +5,11 @@ import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { changed, fieldsOf, headersOf } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { copyOf, credentialsOf } from "./variants.ts";
 
 export const AFTER_SIGN_IN = "after a second sign-in";

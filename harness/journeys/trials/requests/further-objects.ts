@@ -3,12 +3,12 @@ import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { type Checkpoint, changedRows, holds } from "../../play/checkpoint.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { type Checkpoint, changedRows, holds } from "../../play/state/checkpoint.ts";
 import { bodyFieldsOf } from "../../record/body-fields.ts";
 import { changed } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 import { hasUsualSize, withRaised } from "./raised-amounts.ts";
 import { type Series, type Siblings, withNewValues } from "./siblings.ts";
 import { copyOf, withNewKey } from "./variants.ts";
@@ -78,7 +78,7 @@ export async function shareState(route: JourneyRoute, { nth, from }: Series): Pr
   const { changes } = (await plays.of([name], from)).trial.end;
   const readsOf = (place: string) =>
     other.points.filter(({ at, tables }) => at.kind === "read" && tables.includes(baseNameOf(place)));
-  // No proxy hears the reads of SQLite.
+  // No proxy observes the reads of SQLite.
   if (other.points.length === 0) return true;
   return other.trial.end.changes
     .filter(({ place, kind }) => kind !== "call" && !records.includes(place))

@@ -1,9 +1,9 @@
 /** What a changed copy of a request does if it comes alone, compared with the recorded request. */
 import { onceFor } from "../../../core/once-for.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 
 export const UNAUTHORIZED = 401;
 

@@ -1,9 +1,9 @@
 /** For each field of a request, finds a copy with the same key and another valid value that has another effect. */
 import { onceFor } from "../../../core/once-for.ts";
 import { isSecretField } from "../../../model/target/secret-names.ts";
-import { tablesIn } from "../../play/checkpoint.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { tablesIn } from "../../play/state/checkpoint.ts";
 import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../record/body-fields.ts";
 import { isShared, type JourneyRoute } from "../journey-route.ts";
 import { playedAlone } from "./lone-effect.ts";
@@ -44,9 +44,9 @@ async function search(route: JourneyRoute): Promise<OtherFields> {
   const requests: FixedRequest[] = [];
   const untried = ordered.slice(FIELDS_MAX).map(({ name }) => name.replace(/\/\d+/g, "/*"));
   for (const field of ordered.slice(0, FIELDS_MAX)) {
-    const found = await withOtherValue(route, field);
-    if (typeof found !== "string") requests.push(found);
-    else if (found === "refused" && !isSecretField(field.name)) untried.push(field.name);
+    const variant = await withOtherValue(route, field);
+    if (typeof variant !== "string") requests.push(variant);
+    else if (variant === "refused" && !isSecretField(field.name)) untried.push(field.name);
   }
   return { requests: [...requests, ...(await withUnsentFields(route))], untried: [...new Set(untried)] };
 }
@@ -79,14 +79,15 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
 }
 
 async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequest[]> {
-  const found: FixedRequest[] = [];
+  const accepted: FixedRequest[] = [];
   for (const field of unsentFieldsOf(route)) {
     const other = await withOtherValue(route, field);
-    if (typeof other !== "string") found.push(other);
+    if (typeof other !== "string") accepted.push(other);
   }
   // A service that stores its whole body has another effect for any field.
-  const storesAll = found.length > 0 && (await playedAlone(route, withUnknownField(route.request))).effect === "other";
-  return storesAll ? [] : found;
+  const storesAll =
+    accepted.length > 0 && (await playedAlone(route, withUnknownField(route.request))).effect === "other";
+  return storesAll ? [] : accepted;
 }
 
 /** Such as the other products, for the id of a product. The table that the field names comes first. */

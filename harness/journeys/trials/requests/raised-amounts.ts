@@ -34,11 +34,11 @@ export async function* raisedAmountsOf(
 export function withRaised(request: JourneyRequest, raised: RaisedAmount | undefined): JourneyRequest {
   if (raised === undefined) return request;
   const { field, times } = raised;
-  const found = bodyFieldsOf(request.request).find(({ name }) => name === field);
-  if (found === undefined) throw new Failure("usage", `${request.name} no longer sends ${field}: run all of it again`);
-  const decimals = String(found.value).split(".")[1]?.length;
-  const text = (Number(found.value) * times).toFixed(decimals);
-  const larger = found.set(typeof found.value === "number" ? Number(text) : text);
+  const amount = bodyFieldsOf(request.request).find(({ name }) => name === field);
+  if (amount === undefined) throw new Failure("usage", `${request.name} no longer sends ${field}: run all of it again`);
+  const decimals = String(amount.value).split(".")[1]?.length;
+  const text = (Number(amount.value) * times).toFixed(decimals);
+  const larger = amount.set(typeof amount.value === "number" ? Number(text) : text);
   return { ...request, ...copyOf(request, `(${field} ${text})`, larger) };
 }
 

@@ -2,9 +2,10 @@
  * Further operations of the same kind as a recorded request. With a key, they have new keys. Without one, a value such
  * as a name may be what makes a request the same, and a clean play shows whether the service takes another.
  */
-import { holds } from "../../play/checkpoint.ts";
+
 import type { FixedRequest } from "../../play/play.ts";
-import { RANDOM_ID } from "../../play/row-cells.ts";
+import { holds } from "../../play/state/checkpoint.ts";
+import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";

@@ -7,11 +7,11 @@ import { CSRF_NAME } from "../../../model/target/secret-names.ts";
 import { cookiesIn, cookiesSentIn } from "../../../runner/sending/cookies.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { pageOf } from "../../../runner/trials/known-responses.ts";
-import type { Start } from "../../play/clean-plays.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest, Play } from "../../play/play.ts";
 import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
 
 /** A shorter value is a setting, and no session. */
 const TOKEN_CHARACTERS_MIN = 8;

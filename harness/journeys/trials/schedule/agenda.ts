@@ -21,7 +21,7 @@ export class Agenda {
   /** The tier that the first environment has reached, from 0. */
   tier = 0;
   /** The routes that neither a restart nor a new recording has cured. */
-  readonly incurable = new Set<string>();
+  readonly unrecoverable = new Set<string>();
 
   /** The routes whose trials or restarts take long. They wait until the others have had their races. */
   readonly slow = new Set<string>();
@@ -31,7 +31,7 @@ export class Agenda {
     this.choice = choice;
   }
 
-  isDue(route: string): boolean {
+  isPending(route: string): boolean {
     return this.tier > 0 || this.isCatchingUp || !this.slow.has(route);
   }
 

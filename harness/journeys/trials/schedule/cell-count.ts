@@ -7,7 +7,7 @@ import type { JourneyRun } from "./journey-run.ts";
 
 /** A cell is done when each request of its route has had all phases of its column. */
 export function cellCountOf({ listed, agenda }: JourneyRun): CellCount {
-  const tested = listed.filter(({ run }) => run.facts.answer !== "untested" && !agenda.incurable.has(run.name));
+  const tested = listed.filter(({ run }) => run.facts.answer !== "untested" && !agenda.unrecoverable.has(run.name));
   const rows = [...grouped(tested, ({ request }) => request.route).values()];
   const left = rows.flatMap((row) => {
     const open = PHASES.filter(({ title }) => row.some(({ run }) => !agenda.doneOn(run.name).has(title)));

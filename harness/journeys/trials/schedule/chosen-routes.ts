@@ -26,8 +26,8 @@ export class ChosenRoutes {
   /** Throws if a text of `--route` has named nothing. A shard knows the routes of the others only by their names. */
   check(tested: readonly string[]): void {
     const { routes = [], shard } = this.#choice;
-    const found = shard ? [...this.#formerNames.keys()] : tested;
-    const text = routes.find((one) => !found.some((route) => this.#names(one, route)));
+    const recorded = shard ? [...this.#formerNames.keys()] : tested;
+    const text = routes.find((one) => !recorded.some((route) => this.#names(one, route)));
     if (text !== undefined)
       throw new TestFailure(
         "usage",

@@ -9,7 +9,7 @@ import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../../runner/trace/trial-traces.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
-import { RestorableTarget } from "../../play/restorable-target.ts";
+import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { phasesUpTo, TIERS } from "../phases.ts";
 import { orBareRecord } from "./bare-record.ts";
 import { JourneyRun } from "./journey-run.ts";

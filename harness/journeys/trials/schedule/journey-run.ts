@@ -8,10 +8,10 @@ import type { RouteGap } from "../../../model/run/route-facts.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
-import type { Checkpoint } from "../../play/checkpoint.ts";
-import { CleanPlays } from "../../play/clean-plays.ts";
-import type { RestorableTarget } from "../../play/restorable-target.ts";
+import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { RouteRun } from "../../play/route-run.ts";
+import type { RestorableTarget } from "../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } from "../../record/find-writers.ts";
 import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
@@ -20,7 +20,7 @@ import { type Pauses, type RecordedTest, recordTest, TestFailure } from "../../r
 import { unreadBodies } from "../../record/request-content.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
-import { isEntrance, type JourneyRoute, laterThan } from "../journey-route.ts";
+import { isInstallerOrSignIn, type JourneyRoute, laterThan } from "../journey-route.ts";
 import { placeInWords } from "../keys/key-place.ts";
 import { learnRepeat } from "../own-trials.ts";
 import { NOT_BEGUN } from "../phases.ts";
@@ -265,7 +265,7 @@ export class JourneyRun {
     const { request, plays, problem } = writer;
     const route = await this.#madeOf(writer, all);
     const { run } = route;
-    plays.isEntrance = isEntrance(request, route.all);
+    plays.isInstallerOrSignIn = isInstallerOrSignIn(request, route.all);
     run.later = laterThan(route)
       .filter((one) => one.isScheduled || one.onceBy === "event")
       .slice(0, HEALERS_MAX);

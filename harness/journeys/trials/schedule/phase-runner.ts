@@ -1,13 +1,13 @@
 /** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { ControlLost } from "../../play/control.ts";
-import { expiredTokenIn } from "../../play/expired-token.ts";
+import { ControlLost } from "../../play/clean/control.ts";
+import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { LEFT_BY_QUICK } from "../common-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { awaitLateWrites, traceLateWrites } from "../late-writes.ts";
 import { jobOf } from "../own-trials.ts";
-import { isDue, type ListedPhase } from "../phases.ts";
+import { isPhaseChosen, type ListedPhase } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
 
 const LOOK_EVERY_MS = 20;
@@ -44,8 +44,8 @@ export class PhaseRunner {
     const { busy, slow } = this.#agenda;
     let restarted: JourneyRoute | undefined;
     for (;;) {
-      const isAwaitDue = phases.every((phase) => !phase.awaitsLateWrites || this.#lacking(phase).length === 0);
-      if (isAwaitDue) await this.#awaitLateWrites();
+      const mustAwait = phases.every((phase) => !phase.awaitsLateWrites || this.#lacking(phase).length === 0);
+      if (mustAwait) await this.#awaitLateWrites();
       const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
       if (open.length === 0 && !this.#agenda.reopen()) return;
       const free = open.filter(({ route }) => !busy.has(route.run.name));
@@ -82,7 +82,7 @@ export class PhaseRunner {
   #lacking({ title }: ListedPhase): readonly JourneyRoute[] {
     const agenda = this.#agenda;
     return this.#routes.filter(
-      ({ run }) => !run.facts.notTested && agenda.isDue(run.name) && !agenda.doneOn(run.name).has(title),
+      ({ run }) => !run.facts.notTested && agenda.isPending(run.name) && !agenda.doneOn(run.name).has(title),
     );
   }
 
@@ -90,7 +90,7 @@ export class PhaseRunner {
     const { run } = route;
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     const { choice } = this.#agenda;
-    if (!isDue(phase, choice))
+    if (!isPhaseChosen(phase, choice))
       run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
     else if (!this.#gets(phase, route)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
     else {

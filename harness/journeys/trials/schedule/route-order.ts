@@ -2,7 +2,7 @@
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Stretch } from "../../record/find-writers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { isEntrance } from "../journey-route.ts";
+import { isInstallerOrSignIn } from "../journey-route.ts";
 
 const AMOUNT = /amount|cents|price|total|balance|quantity|qty|stock|credit|points/i;
 const SIGN_IN = /log-?(in|out)|sign-?_?(in|up|out)|session|register|\/o?auth\b/i;
@@ -29,7 +29,7 @@ function urgencyOf(request: JourneyRequest, all: Stretch): number {
   const { onceBy, changes, route, routeInSuite } = request;
   if (!onceBy && SIGN_IN.test(route)) return -2;
   const signs = [onceBy !== undefined, changes.some(hasAmount), changes.some(({ kind }) => kind === "call")];
-  if (!signs.includes(true)) return !routeInSuite && isEntrance(request, all) ? -1 : 0;
+  if (!signs.includes(true)) return !routeInSuite && isInstallerOrSignIn(request, all) ? -1 : 0;
   return [...signs, changes.some(movesNumber)].filter(Boolean).length;
 }
 

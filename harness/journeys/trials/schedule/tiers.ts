@@ -5,7 +5,7 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { OPENING, phasesUpTo, TIERS } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
-import { curedByRestarts } from "./restart-cure.ts";
+import { recoveredByRestarts } from "./restart-recovery.ts";
 import { mostUrgentFirst } from "./route-order.ts";
 
 /** Limit for the new recordings of one tier. Each further one must have helped a route. */
@@ -67,9 +67,9 @@ export class Tiers {
   /** Each route has its trials while the memory of the service suits it. Those that restart anyway come last. */
   async #restartFor(routes: readonly JourneyRoute[]): Promise<void> {
     const restarting: JourneyRoute[] = [];
-    for await (const cured of curedByRestarts(this.#journey, routes))
-      if (cured.run.plays.restoring.restarts) restarting.push(cured);
-      else await this.#play([cured]);
+    for await (const recovered of recoveredByRestarts(this.#journey, routes))
+      if (recovered.run.plays.restoring.restarts) restarting.push(recovered);
+      else await this.#play([recovered]);
     await this.#play(restarting);
   }
 
@@ -91,14 +91,15 @@ export class Tiers {
       const mayHelp = agenda.doneCount > doneBefore || (neverClean().length > 0 && journey.slowDown());
       if (!mayHelp) break;
     }
-    for (const name of this.#open) agenda.incurable.add(name);
+    for (const name of this.#open) agenda.unrecoverable.add(name);
   }
 
   /** The routes that lack trials of this tier. */
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
     const lacksTrials = (name: string) => phasesUpTo(agenda.tier).some(({ title }) => !agenda.doneOn(name).has(title));
-    const needsTrials = (name: string) => agenda.isDue(name) && lacksTrials(name) && !agenda.incurable.has(name);
+    const needsTrials = (name: string) =>
+      agenda.isPending(name) && lacksTrials(name) && !agenda.unrecoverable.has(name);
     return [...routes].flatMap(([name, { run }]) => (run.facts.answer !== "untested" && needsTrials(name) ? name : []));
   }
 }

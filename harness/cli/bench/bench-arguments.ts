@@ -1,0 +1,133 @@
+/** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
+
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { type EnvironmentChoices, environmentArguments } from "../../api/run/backends.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import type { Volume } from "../../bench/report/storage-report.ts";
+import { PACES, type Pace } from "../../load/report/measurement.ts";
+import { collect, several } from "../../terminal/repeatable-options.ts";
+import { typedMs, upToMs } from "../options/duration.ts";
+import { addDatabaseOption } from "../options/environment-options.ts";
+import { folderPath, upTo } from "../options/options.ts";
+import { addTrafficOptions, type TrafficOptions } from "../options/traffic-options.ts";
+import { retentionOf, volumeOf } from "./volume.ts";
+
+export interface BenchArguments extends EnvironmentChoices, TrafficOptions {
+  readonly rate?: number;
+  readonly duration?: number;
+  readonly pace: Pace;
+  readonly seed?: number;
+  readonly volume?: number;
+  readonly retention?: number;
+  readonly expired?: number;
+  readonly operation?: string;
+  readonly route?: string;
+  readonly aa?: boolean;
+  readonly threshold?: readonly string[];
+  readonly lateness?: number;
+  readonly reportDir: string;
+  readonly timeout: number;
+  readonly json?: boolean;
+  readonly allowHost?: readonly string[];
+}
+
+/** A longer history would not fit into memory. `idemproof load` runs soak tests. */
+const SECONDS_MAX = 3_600;
+const TIMEOUT_MS = 10_000;
+/** This many records take several gigabytes. */
+const EXPIRED_MAX = 10_000_000;
+const VOLUME_PER_DAY = 1_000_000;
+const RETENTION_DAYS = 1;
+
+export function addBenchOptions(command: Command): Command {
+  const withLoad = command
+    .option(
+      "--rate <number>",
+      "requests per second of all targets together (default: a fifth of the measured capacity, up to 150)",
+      upTo(100_000),
+    )
+    .option(
+      "--duration <time>",
+      "how long to measure each route, plus a tenth for the warm-up; a bare number is seconds (default: until the intervals are narrow; with --threshold, 60)",
+      seconds,
+    )
+    .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
+    .option(
+      "--seed <number>",
+      "seed for the order of requests and the gaps between them (default: a new one)",
+      upTo(SEED_MAX, 0),
+    )
+    .option("--operation <name>", "the operation to measure (default: the first one of each target file)")
+    .addOption(
+      new Option(
+        "--route <route>",
+        "the route of a journey to measure, such as 'POST /orders' (default without operations: each one with a key)",
+      ).conflicts(["operation", "expired"]),
+    )
+    .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
+    .option(
+      "--lateness <time>",
+      "how far Idemproof may fall behind its schedule, at p99; a bare number is milliseconds (default: little beside the measured figures)",
+      upToMs(600_000),
+    )
+    .option(
+      "--timeout <time>",
+      "how long to wait for a response; a bare number is milliseconds",
+      upToMs(600_000),
+      TIMEOUT_MS,
+    );
+  const withStorage = withLoad
+    .option("--volume <number/time>", "operations for which to project the storage (default: 1000000/day)", volumeOf)
+    .option("--retention <time>", "how long the service keeps their keys (default: 24h)", retentionOf)
+    .option(
+      "--expired <number>",
+      "add this many expiring records, and measure latency during their cleanup",
+      upTo(EXPIRED_MAX),
+    );
+  return addDatabaseOption(addTrafficOptions(withStorage))
+    .option(
+      "--threshold <limit>",
+      "a limit such as 'first-use.p99.difference < 5ms' or 'first-use.shed < 1%' (repeatable)",
+      collect,
+    )
+    .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/bench")
+    .option("--json", "print bench.json instead of the readable report")
+    .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several);
+}
+
+function seconds(text: string): number {
+  const value = (typedMs(text) ?? Number(text.replace(/s$/, "")) * 1000) / 1000;
+  if (value > 0 && value <= SECONDS_MAX) return value;
+  throw new InvalidArgumentError(`Expected a number of seconds up to ${SECONDS_MAX}, or a time such as 5m.`);
+}
+
+/** The volume and retention for the storage projection. */
+export function volumeIn({ volume, retention }: BenchArguments): Volume {
+  return {
+    perDay: volume ?? VOLUME_PER_DAY,
+    retentionDays: retention ?? RETENTION_DAYS,
+    isAssumed: volume === undefined && retention === undefined,
+  };
+}
+
+/** The arguments that repeat a bench with the same seed. `words` name its targets. */
+export function argumentsAgain(words: readonly string[], options: BenchArguments, seed: number): readonly string[] {
+  const { rate, duration, pace, volume, retention, expired, operation, aa, threshold = [] } = options;
+  return [
+    ...words,
+    ...(rate === undefined ? [] : ["--rate", String(rate)]),
+    ...(duration === undefined ? [] : ["--duration", String(duration)]),
+    ...["--pace", pace, "--seed", String(seed)],
+    ...(volume === undefined ? [] : ["--volume", `${volume}/day`]),
+    ...(retention === undefined ? [] : ["--retention", `${retention}d`]),
+    ...(expired === undefined ? [] : ["--expired", String(expired)]),
+    ...(operation === undefined ? [] : ["--operation", operation]),
+    ...(options.route === undefined ? [] : ["--route", options.route]),
+    ...(aa ? ["--aa"] : []),
+    ...threshold.flatMap((text) => ["--threshold", text]),
+    ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),
+    ...(options.lateness === undefined ? [] : ["--lateness", String(options.lateness)]),
+    ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
+    ...environmentArguments(options),
+  ];
+}

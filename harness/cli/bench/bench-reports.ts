@@ -1,0 +1,35 @@
+/** The reports of a bench: one is printed, and all are written beside the histories. */
+
+import { writeReportFiles } from "../../api/reports/save-reports.ts";
+import { shownPath } from "../../api/reports/shown-path.ts";
+import { benchMarkdown } from "../../bench/report/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "../../bench/report/bench-plots.ts";
+import { type BenchReport, benchSchema } from "../../bench/report/bench-report.ts";
+import { benchTerminal } from "../../bench/report/bench-terminal.ts";
+import { withOwnNames } from "../../bench/report/bench-words.ts";
+import { benchPage } from "../../bench/report/html/bench-page.tsx";
+import { storagePlot } from "../../bench/report/storage-plot.ts";
+import { hasColor } from "../../terminal/color.ts";
+import { withNotice } from "../output/notice.ts";
+
+export function printBench(report: BenchReport, asJson: boolean, directory: string): void {
+  if (asJson) return void process.stdout.write(jsonOf(report));
+  const text = benchTerminal(report, hasColor(), { waitedMs: performance.now() });
+  process.stdout.write(withNotice(text, `reports in ${shownPath(directory)}`));
+}
+
+export async function writeBench(report: BenchReport, directory: string): Promise<void> {
+  const named = withOwnNames(report);
+  await writeReportFiles(directory, {
+    "bench.json": jsonOf(report),
+    "bench.html": benchPage(report),
+    "bench.md": benchMarkdown(report),
+    "percentiles.svg": percentilesPlot(named),
+    "differences.svg": differencesPlot(named),
+    "storage.svg": storagePlot(named),
+  });
+}
+
+function jsonOf(report: BenchReport): string {
+  return `${JSON.stringify(benchSchema.parse(report), null, 2)}\n`;
+}

@@ -1,0 +1,156 @@
+/** `idemproof bench [target.yaml …]`: measures under load what the key layer costs. */
+
+import { randomInt } from "node:crypto";
+import { join, relative, resolve } from "node:path";
+import { Command } from "commander";
+import { startedForLoad } from "../../api/load/load-target.ts";
+import { announceCost, dryRunText } from "../../api/load/traffic-cost.ts";
+import { withoutSuites } from "../../api/load/without-suites.ts";
+import { ownCommand } from "../../api/own-command.ts";
+import { version } from "../../api/package.ts";
+import { saveThenShow } from "../../api/reports/save-then-show.ts";
+import { backendsOf } from "../../api/run/backends.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import { isDirect } from "../../api/target/direct-options.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
+import { checkHasKeys } from "../../api/target/part-scenarios.ts";
+import { partsAt, type TargetParts } from "../../api/target/target-parts.ts";
+import { sourceArguments } from "../../api/target/target-source.ts";
+import { bench } from "../../bench/bench.ts";
+import type { BenchOptions } from "../../bench/bench-options.ts";
+import { benchMarkdown } from "../../bench/report/bench-markdown.ts";
+import { benchWithoutPass } from "../../bench/report/without-pass.ts";
+import { thresholdOf } from "../../bench/threshold.ts";
+import { exitCodeOf } from "../../core/exit.ts";
+import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { ReportDirectory } from "../../history/report-directory.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { DescribedTarget, Target } from "../../model/target/target.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
+import { withUsualContract } from "../options/traffic-options.ts";
+import { writeJobSummary } from "../output/job-summary.ts";
+import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
+import { printBench, writeBench } from "./bench-reports.ts";
+import { remoteLoadOf } from "./remote-load.ts";
+
+const NEED_STORES = ["route", "expired", "volume", "retention"] as const;
+
+export function benchCommand(): Command {
+  const command = new Command("bench").argument(
+    "[targets...]",
+    "target files or names to measure side by side (default: reference)",
+  );
+  return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
+    process.exitCode = await benchOnce(paths, options);
+  });
+}
+
+async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
+  const thresholds = (options.threshold ?? []).map(thresholdOf);
+  checkCombination(paths, options);
+  const files: TargetParts[] = [];
+  for (const path of paths.length > 0 ? paths : [undefined])
+    files.push(await partsAt(path, withUsualContract(options)));
+  const targets = targetsIn(files, options);
+  const words = files.flatMap(([{ source }]) => (source ? sourceArguments(source) : []));
+  const remote = remoteLoadOf(targets, options);
+  if (options.dryRun) {
+    process.stdout.write(dryRunText("bench", targets[0]?.remote, remote, options.json));
+    return exitCodeOf("pass");
+  }
+  for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
+  if (options.expired !== undefined) checkFill(targets, options.operation);
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const seed = options.seed ?? randomInt(SEED_MAX);
+  const settings: BenchOptions = {
+    load: {
+      rate: remote?.rate ?? options.rate ?? null,
+      durationMs: remote?.durationMs ?? scaled(options.duration),
+      pace: options.pace,
+      seed,
+    },
+    volume: volumeIn(options),
+    expired: options.expired ?? null,
+    choices: { operation: options.operation, again: options.aa === true },
+    thresholds,
+    lateMicrosMax: scaled(options.lateness),
+    backends: backendsOf(options),
+    timeoutMs: options.timeout,
+    directory,
+    version,
+    command: [ownCommand("bench"), ...argumentsAgain(words, options, seed).map(shellWord)].join(" "),
+    checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
+    signal,
+    progress,
+  };
+  if (remote && targets[0]) announceCost("bench", targets[0], remote);
+  const measuring = targets.some(({ file }) => file.journeys)
+    ? (await import("../../bench/routes/route-bench.ts")).benchRoutes(targets, options.route, settings)
+    : bench(targets, invariants, settings);
+  const measured = await measuring.finally(progress.end);
+  const report = await saveThenShow(measured, {
+    signal,
+    withoutPass: benchWithoutPass,
+    save: (found) => writeBench(found, directory),
+    show: (found) => printBench(found, options.json === true, directory),
+  });
+  await writeJobSummary(benchMarkdown(report));
+  return exitCodeOf(report.result);
+}
+
+function checkCombination(paths: readonly string[], options: BenchArguments): void {
+  if (options.rateLimit !== undefined && paths.length > 1)
+    throw new Failure("usage", `--rate-limit: found ${paths.length} targets, expected one`);
+  const flag = NEED_STORES.find((name) => options[name] !== undefined);
+  if (flag !== undefined && isDirect(options))
+    throw new Failure(
+      "usage",
+      `--${flag} does not apply with --url, because it needs the database of the service: leave it out, or use a target file`,
+    );
+}
+
+/** All are measured in one way: by their journeys with `--route` or if one has nothing else, or else by their operations. */
+function targetsIn(files: readonly TargetParts[], { route, operation }: BenchArguments): readonly DescribedTarget[] {
+  const isOfRoutes = route !== undefined || files.some(([{ target }]) => target.file.journeys);
+  if (isOfRoutes && operation !== undefined)
+    throw new Failure(
+      "usage",
+      "--operation: found a target file with only journeys, expected --route, such as --route 'POST /orders'",
+    );
+  return files.map((parts) => {
+    const { target } = (isOfRoutes && parts.find((one) => one.target.file.journeys)) || parts[0];
+    if (target.file.journeys) return startedForLoad(withoutSuites(target));
+    if (isOfRoutes)
+      throw new Failure(
+        "usage",
+        `${target.file.name}: found no \`journeys\`, expected them in each file to measure a route. For an operation, use --operation`,
+      );
+    checkHasKeys(target, "bench");
+    return target;
+  });
+}
+
+/** Seconds become milliseconds, and milliseconds become microseconds. */
+function scaled(time: number | undefined): number | null {
+  return time === undefined ? null : time * 1000;
+}
+
+function checkFill(targets: readonly Target[], name: string | undefined): void {
+  const chosen = targets.map(({ file: { operations } }) => operations[name ?? Object.keys(operations)[0] ?? ""]);
+  if (chosen.some((operation) => operation?.setup !== undefined))
+    throw new Failure(
+      "usage",
+      "--expired: found an operation with `setup`, expected one without: the load during a cleanup has no known end. Choose another one with --operation",
+    );
+  if (targets.some(({ file: { records } }) => records && "fill" in records)) return;
+  const where = targets.length === 1 ? "the target file" : "one of the target files";
+  throw new Failure(
+    "usage",
+    `--expired: found no statement that adds expired records, expected one in ${where} (records.fill)`,
+  );
+}

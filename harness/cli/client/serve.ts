@@ -1,0 +1,59 @@
+/** `idemproof serve`: runs only the mock processor, an API that supports idempotency keys. */
+
+import { once } from "node:events";
+import { Command, InvalidArgumentError } from "commander";
+import { readClient } from "../../client/client-file.ts";
+import { PRESETS } from "../../environment/dependencies/presets/list.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { listen } from "../../environment/processor/addresses.ts";
+import { mockApi } from "../../environment/processor/mock-api.ts";
+import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../model/client/response-fault.ts";
+import { expectSignal, interruption } from "../../terminal/interruption.ts";
+import { several } from "../../terminal/repeatable-options.ts";
+import { upToMs } from "../options/duration.ts";
+import { addServerOptions, type ServerOptions } from "./client-options.ts";
+
+interface Options extends ServerOptions {
+  readonly fault?: readonly ResponseFault[];
+  readonly delay: number;
+  readonly json?: boolean;
+}
+
+export function serveCommand(): Command {
+  const command = new Command("serve").argument("[client.yaml]", "a client file that describes the responses");
+  const faults = Object.entries(RESPONSE_FAULTS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
+  return addServerOptions(command)
+    .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", responseFaultsOf)
+    .option("--delay <time>", "how long a first request is in progress, such as 500ms", upToMs(600_000, 0), 0)
+    .option("--json", "print the addresses as one line of JSON")
+    .addHelpText("after", ["", "Faults:", ...faults].join("\n"))
+    .action(serve);
+}
+
+async function serve(path: string | undefined, options: Options): Promise<void> {
+  const stopped = once(interruption(), "abort");
+  const client = await readClient(path, options);
+  await using reaper = new Reaper();
+  // If the client file defines the success response, that definition is used.
+  const isStripe = client.contract.id === "stripe-v1" && client.file.answers.success === undefined;
+  const api = mockApi(client, {
+    mishaps: options.fault ?? [],
+    workMs: options.delay,
+    preset: isStripe ? PRESETS.stripe : undefined,
+  });
+  using addresses = await listen(api, client.file, reaper, options.port);
+  const { url, ...others } = addresses.names;
+  const more = Object.entries(others).flatMap(([name, value]) => (/^(url|ca)/.test(name) ? `${name} ${value}` : []));
+  expectSignal();
+  process.stdout.write(`${options.json ? JSON.stringify(addresses.names) : [url, ...more].join("\n")}\n`);
+  console.error(
+    `This mock API follows the contract ${client.contract.id} on any path. GET /lab/account shows what took effect. Ctrl-C stops it.`,
+  );
+  await stopped;
+}
+
+function responseFaultsOf(text: string, before: readonly ResponseFault[] | undefined): readonly ResponseFault[] {
+  const names = several(text, before);
+  if (names.every(isResponseFault)) return names;
+  throw new InvalidArgumentError(`Expected any of ${Object.keys(RESPONSE_FAULTS).join(", ")}.`);
+}

@@ -1,0 +1,139 @@
+/** `idemproof load [target]`: finds the rate at which a service breaks, and checks that it does no harm beyond it. */
+
+import { Command, Option } from "commander";
+import { DEFAULTS, type LoadChoices, planOf } from "../../api/load/load-choices.ts";
+import { loadTarget } from "../../api/load/load-target.ts";
+import { costOfLoad, fittedChoices } from "../../api/load/remote-choices.ts";
+import { dryRunText } from "../../api/load/traffic-cost.ts";
+import { SEED_MAX } from "../../api/run/run-size.ts";
+import { partsAt } from "../../api/target/target-parts.ts";
+import { sourceArguments } from "../../api/target/target-source.ts";
+import { exitCodeOf, exitCodes } from "../../core/exit.ts";
+import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
+import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
+import { loadMarkdown } from "../../load/report/load-markdown.ts";
+import { PACES } from "../../load/report/measurement.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
+import { collect, several } from "../../terminal/repeatable-options.ts";
+import { durationMs } from "../options/duration.ts";
+import { addEnvironmentOptions } from "../options/environment-options.ts";
+import { folderPath, upTo } from "../options/options.ts";
+import { addShardOptions } from "../options/shard.ts";
+import { addTrafficOptions, type TrafficOptions, withUsualContract } from "../options/traffic-options.ts";
+import { writeJobSummary } from "../output/job-summary.ts";
+import { faultsOf, millisecondsOf, mixOf, rateOf, stagesOf, startOf } from "./load-arguments.ts";
+import { printLoad } from "./print-load.ts";
+
+interface Options extends LoadChoices, TrafficOptions {
+  readonly duration?: number;
+  readonly threshold?: readonly string[];
+  readonly fault?: readonly FaultId[];
+  readonly timeout?: number;
+  readonly lateness?: number;
+  readonly json?: boolean;
+}
+
+/** A log gets a line at least every ten seconds, also on a busy machine. */
+const PROGRESS_MS = 5_000;
+
+/** Work that the deadline has cut off must not keep the process alive. The reaper ends the servers without it. */
+const LEFTOVERS_MS = 2_000;
+
+export function loadCommand(): Command {
+  const { mix, timeoutMs, latenessMs } = DEFAULTS;
+  const command = new Command("load")
+    .argument("[target]", "a target file, or a folder with a target.yaml (default: the reference target)")
+    .option(
+      "--rate <number>",
+      "start this many operations or journeys per second (default: search for the highest rate)",
+      rateOf,
+    )
+    .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
+    .option(
+      "--connections <number>",
+      "keep this many requests in flight, or this many users in a journey",
+      upTo(CONNECTIONS_MAX),
+    )
+    .option(
+      "--duration <time>",
+      "how long to send (default: 30s; 10s for --connections and for the rate that a search finds; 60s with faults)",
+      durationMs,
+    )
+    .option(
+      "--threshold <limit>",
+      "a limit such as 'p99 < 250ms', 'errors < 1%', 'rate > 500', or 'order: p99 < 1s' (repeatable)",
+      collect,
+    )
+    .option("--baseline <load.json>", "show the change from this earlier load; limit it with 'p99 < baseline + 10%'")
+    .option("--faults", "inject network faults and kill replicas, on a seeded schedule")
+    .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
+    .option(
+      "--mix <shares>",
+      `percent of operations that get a second request (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
+      mixOf,
+    )
+    .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
+    .option(
+      "--operation <name>",
+      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first one of the target file, those with `once`, and the groups)",
+      (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
+    )
+    .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
+    .option(
+      "--lateness <time>",
+      `how far Idemproof may fall behind its schedule, at p99, before the figures are inconclusive (default: ${latenessMs}ms)`,
+      millisecondsOf,
+    )
+    .option("--seed <number>", "seed for the traffic and the faults (default: a new one)", upTo(SEED_MAX, 0))
+    .option(
+      "--metrics-port <port>",
+      "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
+      upTo(65_535),
+    )
+    .option("--no-watch", "do not watch tables and calls, because watching lowers the measured capacity")
+    .option("--keep-history", "keep the history of every request, however much disk that takes");
+  return addEnvironmentOptions(addShardOptions(addTrafficOptions(command), "the load"))
+    .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)
+    .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several)
+    .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/load")
+    .option("--json", "print load.json instead of the readable report")
+    .action(async (path: string | undefined, options: Options) => {
+      process.exitCode = await load(path, options);
+    });
+}
+
+async function load(path: string | undefined, options: Options): Promise<number> {
+  const { duration, threshold, fault, timeout, lateness, json, ...others } = options;
+  const choices: LoadChoices = {
+    ...others,
+    ...(duration && { durationMs: duration }),
+    ...(threshold && { thresholds: threshold }),
+    ...(fault && { faults: fault }),
+    ...(timeout && { timeoutMs: timeout }),
+    ...(lateness && { latenessMs: lateness }),
+  };
+  const parts = await partsAt(path, withUsualContract(options));
+  const [{ target, source }] = parts;
+  if (options.dryRun) {
+    process.stdout.write(
+      dryRunText("load", target.remote, costOfLoad(planOf(fittedChoices(choices, target.remote))), json),
+    );
+    return exitCodeOf("pass");
+  }
+  const progress = progressOn(process.stderr, PROGRESS_MS);
+  const signal = interruption();
+  const report = await loadTarget(parts, source ? sourceArguments(source) : [], choices, {
+    signal,
+    progress,
+    onConcluded: (concluded, directory) => {
+      progress.end();
+      printLoad(concluded, directory, json === true);
+    },
+  }).finally(progress.end);
+  // A later signal must not contradict the last line.
+  const code = signal.aborted && report.result !== "pass" ? exitCodes.interrupted : exitCodeOf(report.result);
+  await writeJobSummary(loadMarkdown(report));
+  setTimeout(() => process.exit(), LEFTOVERS_MS).unref();
+  return code;
+}

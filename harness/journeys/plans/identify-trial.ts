@@ -1,0 +1,105 @@
+/** The name by which known failures tell a trial from the others. Unlike the words of a plan, these names never change. */
+
+import { FAULT_FORMS } from "../../model/run/fault-form.ts";
+import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
+import { olderMemberFacts } from "../../model/run/older-files.ts";
+import type { RouteFacts } from "../../model/run/route-facts.ts";
+import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT, raceWith, type TrialIdentity } from "../../model/run/trial-identity.ts";
+import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../model/run/trial-plan.ts";
+import { membersIn } from "../../plan/trials/trial-steps.ts";
+
+const POINTS = {
+  write: "a write to",
+  read: "a read of",
+  commit: "a commit of",
+  call: "a call to",
+  lookup: "a call to",
+  response: "the response to",
+};
+
+export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" | "requests">): TrialIdentity {
+  const { kind, start, steps } = plan;
+  const [step, next] = steps;
+  const sent = steps.flatMap(membersIn);
+  const routeOf = (member: string): string => (restored.requests?.[member] ?? olderMemberFacts(member)).route;
+  const partner = sent.map(routeOf).find((route) => route !== restored.route);
+  if (hasNewKey({ kind, sent }) && new Set(sent).size < sent.length)
+    return { family: "late-repeat", name: "a repeat after a request with another key" };
+  if (kind === "variation") return ofKeyUse(keyUseIn({ restored }, { kind, sent }), sent.at(-1) ?? "", restored.route);
+  if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
+    return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
+  if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
+  if (next?.do === "deliver" && next.agedMs !== undefined) return JOB_AFTER_ITS_END;
+  if (plan.crossesReplicas) return { family: "late-repeat", name: "a repeat on another replica" };
+  if (start && "agedMs" in start) return { family: "retention", name: "a repeat with an old key" };
+  if (start && "hasCrashed" in start)
+    return { family: "database-crash", name: "a repeat after a crash of the database" };
+  if (step?.do === "fail") {
+    const beside = step.hasDuplicate ? ", after its duplicate" : steps.length > 1 ? ", and two retries at once" : "";
+    const name = faultName(step.fault) + beside;
+    return { family: "fault", name, ...nthOf(step.fault.at), ...(step.hasDuplicate && { hasDuplicate: true }) };
+  }
+  if (step?.do === "overtake" && step.otherWaitsAt)
+    return { family: "lease", name: "a takeover after its owner has finished" };
+  if (step?.do === "overtake" && step.pauseMs !== undefined)
+    return {
+      family: "lease",
+      name: `an expired lease ${step.thenFails ? "and an error at" : "before"} ${pointName(step.at)}`,
+      ...nthOf(step.at),
+    };
+  if (hasSecondCredential({ sent })) return { family: "late-repeat", name: "a repeat with a second credential" };
+  if (kind === "order") return { family: "order", name: `coming after ${partner ?? restored.route}` };
+  if (kind === "early") return { family: "order", name: `an early ${partner ?? restored.route}` };
+  if (plan.isRetryAtLimit) return RETRY_AT_LIMIT;
+  if (isRaceForLimit(plan))
+    return { family: "limit", name: kind === "repeat" ? "a request beyond the limit" : "a race for the last place" };
+  if (kind === "repeat")
+    return start && "after" in start
+      ? { family: "late-repeat", name: `a repeat after ${routeOf(start.after)}` }
+      : { family: "repeat", name: "a repeat" };
+  if (partner !== undefined) return raceWith(partner);
+  if (start && "repeats" in start)
+    return { family: "route-race", name: start.objects ? "a race on two objects" : "a race after a first request" };
+  if (sent.length === 1) return { family: "job-race", name: "a race with the next run of its job" };
+  return new Set(sent).size === 1
+    ? { family: "duplicate-race", name: "a race with its duplicate" }
+    : { family: "route-race", name: "a race with another request of its route" };
+}
+
+function ofKeyUse(use: KeyUse | undefined, member: string, route: string): TrialIdentity {
+  switch (use?.by) {
+    case "payload":
+      return { family: "other-payload", name: `its key with another ${use.field}` };
+    case "user":
+      return { family: "other-user", name: "the key of another user" };
+    case "object":
+      return { family: "other-object", name: "the key of another object" };
+    case "route":
+      return { family: "other-route", name: `the key of ${use.route}` };
+    case undefined:
+      return { family: "other-request", name: `a request${member.split(route).at(-1)?.replace(/ #\d+/g, "")}` };
+  }
+}
+
+function faultName({ id, form, at, isAfter, thenKills }: HandlerFault): string {
+  if (form !== undefined) return `${FAULT_FORMS[form].name} ${pointName(at)}`;
+  switch (id) {
+    case "response-lost":
+      return "a lost response";
+    case "reply-lost":
+      return `a lost reply to ${pointName(at)}`;
+    case "kill":
+      return `a kill ${isAfter ? "after" : "before"} ${pointName(at)}`;
+    case "call-failed":
+    case "write-refused":
+      return `an error ${thenKills ? "and a kill " : ""}at ${pointName(at)}`;
+  }
+}
+
+function pointName({ kind, place, isLate }: HandlerPoint): string {
+  return `${POINTS[kind]} ${place}${isLate ? " in its job" : ""}`;
+}
+
+function nthOf({ nth = 1 }: HandlerPoint): Pick<TrialIdentity, "nth"> {
+  return nth > 1 ? { nth } : {};
+}

@@ -1,0 +1,17 @@
+/** Finds an expired JWT in a request. A restart cannot cure that; only a new recording can. */
+
+import { parseJson } from "../../../core/json.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+
+const CLAIMS = /(?<![\w-])eyJ[\w-]+\.(eyJ[\w-]+)\./g;
+
+/** Says that a token in the path or the headers has expired (RFC 7519 section 4.1.4). Undefined: none has. */
+export function expiredTokenIn({ path, headers }: HttpRequest, nowMs = Date.now()): string | undefined {
+  for (const [, claims = ""] of [path, ...Object.values(headers)].join(" ").matchAll(CLAIMS)) {
+    const { exp, iat } = Object(parseJson(Buffer.from(claims, "base64url").toString()));
+    if (typeof exp !== "number" || exp * 1000 > nowMs) continue;
+    const life = typeof iat === "number" ? ` after ${Math.round(exp - iat)} s` : "";
+    return `its token has expired${life}. A longer life for tokens in tests saves new recordings`;
+  }
+  return undefined;
+}

@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { Findings } from "../findings.ts";
+import { Noise } from "./noise.ts";
+
+const row = (place: string, kind: StateChange["kind"] = "insert"): StateChange => ({ place, kind, cells: {} });
+const extra = (...changes: StateChange[]) => differencesBetween(changes, [], {});
+
+test("a timer explains neither a call nor a place that a request writes", () => {
+  const noise = new Noise([]);
+  noise.noteSteady([row("orders")]);
+  for (const change of [row("orders"), row("POST /mails at mail", "call"), row("visits")])
+    noise.noteTimers(extra(change));
+  expect(noise.varying).toEqual({ visits: "write" });
+  noise.noteSteady([row("visits")]);
+  expect(noise.varying).toEqual({});
+});
+
+test("a place is left out if its owner ignores it or as a last resort, and never if it is the only one", () => {
+  const noise = new Noise(["scraps"]);
+  const changes = [row("orders"), row("scraps"), row("hints")];
+  noise.leaveOut(extra(row("scraps"), row("hints")), changes, false);
+  expect(noise.varying).toEqual({ scraps: "write" });
+  noise.leaveOut(extra(row("hints")), changes, true);
+  noise.leaveOut(extra(row("orders")), changes, true);
+  expect([...noise.unsteady]).toEqual(["hints"]);
+});
+
+test("a failure that turns out to be noise no longer saves trials", () => {
+  const findings = new Findings();
+  let fails = true;
+  findings.addFailure({
+    plan: sequenceTrial("repeat", ["A", "A"]),
+    identity: { family: "repeat", name: "a repeat" },
+    wrong: [],
+    isSlow: false,
+    stillFails: () => fails,
+  });
+  expect([findings.dropExplained(), findings.hasFailed("repeat")]).toEqual([false, true]);
+  fails = false;
+  expect([findings.dropExplained(), findings.hasFailed("repeat")]).toEqual([true, false]);
+});
+
+test("an expiring key that only one play writes is left out, unless the plays also differ in their work", () => {
+  const key: StateChange = { place: "redis:prices", kind: "insert", cells: {}, expires: true };
+  const order: StateChange = { place: "orders", kind: "insert", cells: {} };
+  const leftOut = (actual: readonly StateChange[], expected: readonly StateChange[]) => {
+    const noise = new Noise([]);
+    noise.leaveOutExpiring("POST /orders", differencesBetween(actual, expected, {}), expected);
+    return [...noise.expiringIn("POST /orders"), ...Object.keys(noise.ofRoute("POST /other"))];
+  };
+  expect([leftOut([order], [order, key]), leftOut([], [order, key]), leftOut([], [key])]).toEqual([
+    ["redis:prices"],
+    [],
+    [],
+  ]);
+});

@@ -1,0 +1,91 @@
+/**
+ * A second play has ended wrong. These experiments look for a harmless reason: a slow poll, a timer, a delayed job, a later
+ * request that repairs it, or work that is stored and may still be done. They leave what they find in the end of the play.
+ */
+import type { TrialEnd, TrialReview } from "../../../model/run/route-facts.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { shortName } from "../../../store-proxy/statement-watch.ts";
+import { jobsIn } from "../background/queue-jobs.ts";
+import type { CleanPlays } from "../clean/clean-plays.ts";
+import { control } from "../clean/control.ts";
+import { isWrong } from "../ending/ending.ts";
+import { PATIENT_POLL_MS_MAX } from "../ending/settling.ts";
+import type { Play } from "../play.ts";
+import { groupOf } from "../recorded-group.ts";
+import type { Checkpoint } from "../state/checkpoint.ts";
+import type { Played, TrialPlayer } from "../trial-player.ts";
+import { healerOf } from "./healing.ts";
+import { placeOfStoredWork } from "./late-recovery.ts";
+import { conditionsOf } from "./race-conditions.ts";
+
+const TIMER_TIMES = 4;
+
+/** Call it right after the play, while the stores have its end. */
+export async function explainFailure(player: TrialPlayer, plan: TrialPlan, second: Played): Promise<void> {
+  const { plays, later, findings, judge } = player.route;
+  const [{ play }, { target, tools }] = [second, plays];
+  const ended = await target.checkpoint();
+  const hasMetJob = target.gate.job.worker !== undefined;
+  const statements = target.gate.observed.map(({ at }) => at.statement?.name);
+  const mayBeLate = plan.kind === "fault" && tools.stage.target.file.work?.comesBackMs === undefined;
+  const slowPoll = mayBeLate && !second.review.hasSurplus && slowPollOf(play, ended);
+  if (slowPoll) play.end.slowPoll = slowPoll;
+  // The trial may have ended a session that only the memory of the service held.
+  await control(plays);
+  const tookMs = ended.atMs - play.base.atMs;
+  await observeTimers(plays, second, tookMs);
+  await waitAsLong(player, second, tookMs, hasMetJob);
+  const review = await player.reviewInFull(second);
+  if (!isWrong(review)) return;
+  const healedBy = plan.story === undefined && !plan.expects && (await healerOf(plays, later, { play, ended, review }));
+  const reviewWith = (changes: TrialEnd["changes"]): TrialReview =>
+    judge.review(groupOf(player.route), { ...play.record(), end: { ...play.end, changes } });
+  const isUnexplained = !healedBy && !play.end.slowPoll && review.level === "failure";
+  const storedIn =
+    mayBeLate && isUnexplained && (await placeOfStoredWork(plays, { play, ended, review, statements, reviewWith }));
+  if (healedBy) play.end.healedBy = healedBy;
+  else if (storedIn) play.end.storedIn = storedIn;
+  else if (!findings.hasFailedLike(player.named(plan)))
+    Object.assign(play.end, await conditionsOf(plan, plays, (other) => fails(player, other)));
+}
+
+/** The name of a poll that may still repair the play, and that comes too seldom to wait for. */
+function slowPollOf({ end, setting: { target, tools } }: Play, ended: Checkpoint): string | undefined {
+  const tables = end.changes.map(({ place }) => baseNameOf(place));
+  const poll = target.polls.overdueAt(tables, PATIENT_POLL_MS_MAX);
+  if (poll) return redacted(shortName(poll), tools.stage.secrets);
+  const jobs = jobsIn(ended);
+  const hasQueuedJob = jobs ? jobs !== "none" : target.gate.hasQueue;
+  return end.isInJob && hasQueuedJob ? "the retry of the queue" : undefined;
+}
+
+/** A timer that has hit both plays is unlikely to have a much longer period than they took. */
+async function observeTimers(plays: CleanPlays, { play, review }: Played, tookMs: number): Promise<void> {
+  const places = play.end.changes.flatMap((one) => (plays.target.noise.mayBeOfTimer(one) ? one.place : []));
+  if (review.places.length > 0 && review.places.every((place) => places.includes(place)))
+    await plays.observeTimers(Math.min(TIMER_TIMES * tookMs, PATIENT_POLL_MS_MAX));
+}
+
+/**
+ * What no clean play writes may be the delayed job of an earlier request, and a missing key may have expired. A clean
+ * play of the same length shows both.
+ */
+async function waitAsLong(player: TrialPlayer, second: Played, waitsMs: number, hasMetJob: boolean): Promise<void> {
+  const { plays } = player.route;
+  const { trial, end } = second.play;
+  const { places, nearest } = await player.reviewInFull(second);
+  const usual = new Set(plays.trials[0]?.end.changes.map(({ place }) => place));
+  const mayBeOfJob = hasMetJob && places.some((place) => !usual.has(place));
+  const mayRunOut = (place: string): boolean => plays.target.expiries.mayRunOut(place, waitsMs);
+  const outlastsKeys = !mayBeOfJob && trial.plan.kind === "fault" && places.some(mayRunOut);
+  if (isWrong(player.review(second.play)) && (mayBeOfJob || outlastsKeys))
+    await plays.of(nearest, trial.plan, { isPatient: true, waitsMs, outlastsKeys, agedMs: end.agedMs });
+}
+
+/** Undefined: it was not reached. */
+async function fails(player: TrialPlayer, plan: TrialPlan): Promise<boolean | undefined> {
+  const played = await player.play(plan, false);
+  return played ? isWrong(await player.reviewInFull(played)) : undefined;
+}

@@ -1,0 +1,71 @@
+/** What follows a fault that may rightly end a request for good: a decline, or an outage that outlasts its job. */
+import { until } from "../../../environment/until.ts";
+import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
+import type { Play } from "../play.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
+
+const ADMITS_FAILURE = /declin|fail|denied|reject|refus|unpaid|cancel|error|\bdead\b|requires.payment|\bfalse\b/gi;
+/** After this many retries, the run assumes that the job never gives up. */
+const RETRIES_MAX = 12;
+/** Limit for a backoff in the memory of a process. */
+const BACKOFF_MS = 2_500;
+/** Keys often last for a day, and the retry must still find its own. */
+const AGE_MS_MAX = 20 * 3_600_000;
+const HOUR_MS = 3_600_000;
+
+/** The client retries at once, and again when a lease has run out. */
+export async function retryAfterDecline(play: Play, member: string): Promise<void> {
+  const { target, quietMs } = play.setting;
+  await target.settle(quietMs);
+  const changes = await play.look();
+  await play.send([member], 1);
+  for (const ms of new Set([Math.min(AGES_MS.lease, patienceMsOf(play)), patienceMsOf(play)])) {
+    const [first, last] = [play.end.responses[0], play.end.responses.at(-1)];
+    if (play.open.length === 0 || (last?.reading === "refusal" && last.status === first?.status)) break;
+    await play.ageTo(ms);
+    await target.settle(quietMs, play.end.isSecondPlay ? POLL_MS_MAX : 0);
+    await play.send([member], 0);
+  }
+  play.end.decline = { changes, isTold: play.open.length === 0 && admitsFailure(play, member) };
+}
+
+/** Hurries the job through its retries, and ends the outage. If the job then stays silent, the client retries. */
+export async function outlastJob(play: Play, member: string, place: string): Promise<void> {
+  const { target, quietMs } = play.setting;
+  const { gate } = target;
+  const tries = (): number => (gate.outage?.failed ?? 0) + gate.observed.filter(({ at }) => at.place === place).length;
+  let isAlive = true;
+  for (let left = RETRIES_MAX; left > 0 && isAlive; left -= 1) isAlive = await triesAgain(play, tries);
+  gate.outage = undefined;
+  if (isAlive && (await triesAgain(play, tries))) return;
+  await play.send([member], 1);
+  play.end.deadJob = { isTold: admitsFailure(play, member) };
+  await target.jobs.untilDone(true);
+  await target.settle(quietMs, POLL_MS_MAX);
+  if (!play.end.deadJob.isTold) await until(() => tries() > 0, BACKOFF_MS);
+}
+
+/** Stored times age no more than the next try needs. */
+async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
+  const { target, quietMs } = play.setting;
+  const before = tries();
+  const hasTried = (): boolean => tries() > before;
+  // To wake a queue takes longer than its first backoffs.
+  if (target.gate.hasQueue && (await until(hasTried, BACKOFF_MS))) return true;
+  for (const stepMs of [AGES_MS.lease, HOUR_MS, AGES_MS.job]) {
+    await target.settle(quietMs);
+    play.hasAgedSuccess = true;
+    await play.ageTo(Math.min((play.end.agedMs ?? 0) + stepMs, AGE_MS_MAX));
+    await until(() => hasTried() || target.isSettled(quietMs, POLL_MS_MAX), 3 * POLL_MS_MAX);
+    if (hasTried()) return true;
+  }
+  return !target.gate.hasQueue && until(hasTried, BACKOFF_MS);
+}
+
+/** The last response is no success, or has more words of failure than the recorded one. */
+function admitsFailure({ end, outcomes, setting }: Play, member: string): boolean {
+  const last = outcomes.at(-1);
+  if (last?.kind !== "responded" || end.responses.at(-1)?.reading !== "success") return true;
+  const countIn = (text: string): number => text.match(ADMITS_FAILURE)?.length ?? 0;
+  return countIn(last.body.text) > countIn(setting.requestOf(member).response.body.text);
+}

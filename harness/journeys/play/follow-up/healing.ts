@@ -1,0 +1,41 @@
+/** Finds a later request of the journey that repairs what a trial has left, as a run of a sweeper does. */
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import { siteOfDifference } from "../../../model/run/state-changes.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { CleanPlays } from "../clean/clean-plays.ts";
+import { type FixedRequest, Play } from "../play.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
+import type { Checkpoint } from "../state/checkpoint.ts";
+
+interface Wrong {
+  readonly play: Play;
+  /** The state at its end. */
+  readonly ended: Checkpoint;
+  readonly review: TrialReview;
+}
+
+/** `later`: those that a scheduler or a provider sends. A user who overwrites a wrong value only hides it. */
+export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[], { play, ended, review }: Wrong) {
+  const { target, main, quietMs } = plays;
+  const sequence = review.nearest.length === 0 ? [main.name] : review.nearest;
+  const before = plays.differences(play.end.changes, (await plays.of(sequence)).trial.end.changes, sequence);
+  const sites = before.map(siteOfDifference);
+  const named = sites.filter((site) => review.sites.some((one) => site.startsWith(one.replace(/^\S+ /, ""))));
+  const wrong = named.length > 0 ? named : sites;
+  // No later request can undo a call.
+  if (wrong.length === 0 || before.some(({ change, side }) => change.kind === "call" && side === "extra"))
+    return undefined;
+  for (const healer of later.filter(({ name }) => !sequence.includes(name))) {
+    plays.requests.set(healer.name, healer);
+    await target.restore(ended, { ...plays.restoring, keepsTimes: true });
+    const rest = new Play(plays, sequenceTrial("clean", [healer.name]), play.base);
+    await rest.send([healer.name], 0);
+    await target.settle(quietMs, POLL_MS_MAX);
+    const changes = await rest.look();
+    if (rest.open.length > 0) continue;
+    const expected = (await plays.of([...sequence, healer.name], {}, { isPatient: true })).trial.end.changes;
+    const left = plays.differences(changes, expected, [...sequence, healer.name]);
+    if (!left.some((one) => one.column === undefined || wrong.includes(siteOfDifference(one)))) return healer.name;
+  }
+  return undefined;
+}

@@ -1,0 +1,115 @@
+/**
+ * Finds the response to a lookup that the target file does not describe, such as `GET /charges?reference=…` after a takeover.
+ * A response is right if the service understands it both ways: it charges no second time after a lost reply, and it does
+ * charge after a failed call. The mock keeps such a response for the rest of the run. Otherwise the owner is asked.
+ */
+import { foundBodies, missingReplies, wordsNear } from "../../../environment/dependencies/lookups/likely-shapes.ts";
+import { routeAt, siteOf } from "../../../model/run/outbound.ts";
+import type { GuessedReply } from "../../../model/run/store-state.ts";
+import type { HandlerFault, TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { FixedResponse } from "../../../model/target/target-dependencies.ts";
+import { trialOf } from "../../../plan/trials/trial-steps.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
+import type { CleanPlays } from "../clean/clean-plays.ts";
+import type { Play } from "../play.ts";
+import type { Guess } from "../responses/guessed-replies.ts";
+
+/** Each costs a play. */
+const SHAPES_MAX = 60;
+
+export interface Experiment {
+  readonly plays: CleanPlays;
+  /** The trial that has met the guess. */
+  readonly plan: TrialPlan;
+  /** Null: it was not reached. `isRight` may play again. */
+  play(plan: TrialPlan): Promise<{ readonly play: Play; isRight(): Promise<boolean> } | null>;
+}
+
+interface Occasion {
+  /** The route that creates what the lookup finds. */
+  readonly finds: string;
+  readonly whenFound: TrialPlan | undefined;
+  readonly whenMissing: TrialPlan;
+  /** What the mock has responded so far. */
+  readonly body?: GuessedReply["body"];
+}
+
+/** True: the mock now has a response that the service understands. */
+export async function learnLookup(experiment: Experiment, guess: Guess): Promise<boolean> {
+  const { target, tools, main } = experiment.plays;
+  const { guesses } = target.noise;
+  const learned = tools.stage.running.dependencies?.standIns.find(({ name }) => name === guess.dependency)?.lookups
+    .learned;
+  if (learned === undefined || guess.found === undefined) return false;
+  if (!guesses.learned.has(siteOf(guess)) && guesses.isFirstTry(guess, main.name)) {
+    const occasion = await occasionOf(experiment, guess);
+    const use = (response: FixedResponse): void => void learned.set(guess.route, response);
+    const best =
+      occasion && (await search(experiment, guess, occasion, use).finally(() => learned.delete(guess.route)));
+    if (best) guesses[best.isProved ? "learned" : "proposed"].set(siteOf(guess), best.response);
+  }
+  const response = guesses.learned.get(siteOf(guess));
+  if (response) learned.set(guess.route, response);
+  return response !== undefined;
+}
+
+/** Undefined: the lookup is about nothing that the service has created. */
+async function occasionOf({ plays, plan, play }: Experiment, guess: Guess): Promise<Occasion | undefined> {
+  const member = plays.main.name;
+  const failing = (fault: HandlerFault): TrialPlan => trialOf("fault", [{ do: "fail", member, fault }]);
+  const { points } = await plays.of([member]);
+  const isWrite = ({ at }: ObservedStep): boolean =>
+    at.kind === "call" && routeAt(at.place).dependency === guess.dependency && at.place !== siteOf(guess);
+  let blind: Occasion | undefined;
+  for (const { at } of points.filter((one) => isWrite(one) && (one.at.statement?.nth ?? 1) === 1)) {
+    const [whenFound, whenMissing] = [failing({ id: "reply-lost", at }), failing({ id: "call-failed", at })];
+    const finds = routeAt(at.place).route;
+    const met = (await play(whenFound))?.play.guesses.filter((one) => siteOf(one) === siteOf(guess)) ?? [];
+    const occasion = { finds, whenFound, whenMissing, body: guess.body };
+    if (met.some(({ found }) => found?.includes(finds))) return occasion;
+    if (met.length > 0) blind = { ...occasion, whenFound: undefined };
+  }
+  const [finds] = guess.found ?? [];
+  return finds === undefined ? blind : { finds, whenFound: plan, whenMissing: plan, body: guess.body };
+}
+
+async function search(
+  experiment: Experiment,
+  guess: Guess,
+  occasion: Occasion,
+  use: (response: FixedResponse) => void,
+) {
+  const { finds, whenFound, whenMissing } = occasion;
+  const words = wordsNear(experiment.plays.tools.stage.target.texts?.() ?? [], guess.route);
+  const bodies = [...(occasion.body === undefined ? [] : [occasion.body]), ...foundBodies(guess.route, words)];
+  const responses = bodies
+    .slice(0, SHAPES_MAX)
+    .map((body): FixedResponse => ({ finds, status: 200, headers: {}, body }));
+  const resultOf = (response: FixedResponse, plan: TrialPlan) => {
+    use(response);
+    return resultOfPlay(experiment, plan, siteOf({ ...guess, route: finds }));
+  };
+  let nearest: FixedResponse | undefined;
+  for (const response of responses) {
+    const result = await resultOf(response, whenFound ?? whenMissing);
+    if (result !== "misread") nearest ??= response;
+    if (result !== "right") continue;
+    if (whenFound === undefined) return { response, isProved: false };
+    for (const notFound of missingReplies(response.body, words))
+      if ((await resultOf({ ...response, notFound }, whenMissing)) === "right")
+        return { response: { ...response, notFound }, isProved: true };
+    if (nearest !== response) break;
+  }
+  const response = nearest ?? responses[0];
+  return response && { response, isProved: false };
+}
+
+/** `understood`: the request succeeds with the calls of a clean play at `site`, but ends otherwise. */
+async function resultOfPlay({ plays, play }: Experiment, plan: TrialPlan, site: string) {
+  const callsIn = (points: readonly ObservedStep[]): number => points.filter(({ at }) => at.place === site).length;
+  const expected = callsIn((await plays.of([plays.main.name])).points);
+  const played = await play(plan);
+  if (played === null || played.play.open.length > 0 || callsIn(plays.target.gate.observed) !== expected)
+    return "misread";
+  return (await played.isRight()) ? "right" : "understood";
+}

@@ -1,0 +1,62 @@
+/** Plays a trial again that has looked wrong. A defect may show only now and then, so one right play does not clear it. */
+
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
+import { isWrong } from "../ending/ending.ts";
+import type { Played, TrialPlayer } from "../trial-player.ts";
+
+/** `recipe` is for a trial without a first play. A burst can miss its race. */
+const PLAYS_MAX = { burst: 8, other: 6, recipe: 2 };
+
+/** The first play that is wrong again, or else the last one. Null: none was reached. */
+export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: Played): Promise<Played | null> {
+  const most = PLAYS_MAX[plan.kind === "at-once" ? "burst" : first || plan.isIntermittent ? "other" : "recipe"];
+  const right: Played[] = [];
+  const observation = String(first?.review.sites);
+  let hasAwaitedTimers = false;
+  // A surplus may be the late write of another trial. A further such write must not confirm it.
+  const awaitTimers = async (): Promise<void> => {
+    if (!hasAwaitedTimers) await player.awaitTimers();
+    hasAwaitedTimers = true;
+  };
+  for (let left = most; left > 0; left -= 1) {
+    const isIntermittent = first !== undefined && right.length > 0;
+    const second = await player.play(isIntermittent ? { ...plan, isIntermittent } : plan, true);
+    if (second === null) continue;
+    if (left > 1 && !hasAwaitedTimers && (await hasUnusualLateWrite(player, second))) {
+      await awaitTimers();
+      continue;
+    }
+    if (isWrong(second.review)) {
+      if (isIntermittent) second.play.end.frequency = { failed: 2, tries: right.length + 2 };
+      return second;
+    }
+    right.push(second);
+    if (plan.kind === "fault" && player.unconfirmed.has(observation)) break;
+    // A race gets one more chance to take another course.
+    const isEnough = plan.kind === "fault" || (plan.kind !== "at-once" && right.length > 1);
+    if (isEnough && (first ? hasRecovered(second, first.review) : !plan.isIntermittent)) break;
+    if (first?.review.hasSurplus && plan.kind !== "at-once") await awaitTimers();
+  }
+  if (first && plan.kind === "fault" && right.length === most) player.unconfirmed.add(observation);
+  return right.at(-1) ?? null;
+}
+
+/** Call it right after the play. It has a surplus, and something wrote without a request although the route has no job. */
+async function hasUnusualLateWrite(
+  { route: { plays, name } }: TrialPlayer,
+  { play, review }: Played,
+): Promise<boolean> {
+  const { observed, job } = plays.target.gate;
+  const isLate = ({ at, isDurable }: ObservedStep) => at.isLate && isDurable;
+  const mayBeStray = isWrong(review) && review.hasSurplus && !play.trial.plan.waitsMs;
+  return (
+    mayBeStray && job.worker === undefined && observed.some(isLate) && !(await plays.of([name])).points.some(isLate)
+  );
+}
+
+/** The second play went through the state in which the first one had ended, and became right during its longer waits. */
+export function hasRecovered({ play, review }: Played, first: TrialReview): boolean {
+  return !isWrong(review) && first.sites.every((site) => play.sitesOnTheWay.has(site));
+}

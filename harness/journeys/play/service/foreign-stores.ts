@@ -1,0 +1,44 @@
+/** Names the stores that a service uses beside those of the run. No checkpoint holds them. */
+import { usedDatabases } from "../../../environment/databases/used-databases.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import type { TargetFile } from "../../../model/target/target.ts";
+
+export const NO_SUPPORT =
+  "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";
+
+/** By the name under which a run starts such a server. */
+const SCHEMES = { postgres: /^postg/, mysql: /^(mysql|mariadb)/, redis: /^(redis|valkey)/, amqp: /^amqp/ };
+const SCHEME = /^(?:jdbc:)?([a-z][\w+]*):\/\//;
+
+/** In sentences. They name a setting, and never its value, which may hold a password. */
+export function foreignStores(file: TargetFile, running: RunningTarget): readonly string[] {
+  const { otherServers = [], unknownStores = [] } = running;
+  const others = [...otherServers, ...unknownStores.map((service) => `the compose service ${service}`)];
+  const ofUser = settingsOf(file).flatMap(([setting, value]) => {
+    const [kind] = Object.entries(SCHEMES).find(([, scheme]) => scheme.test(SCHEME.exec(value)?.[1] ?? "")) ?? [];
+    if (kind === undefined || value.includes(`\${${kind}`)) return [];
+    return `the store in ${setting} is not restored, because the run does not own it: give the service \${${kind}} instead`;
+  });
+  return [
+    ...others.map((name) => `${name} is not restored, because ${NO_SUPPORT}`),
+    ...new Set([...ofUser, ...onSharedServers(running)]),
+  ];
+}
+
+function onSharedServers(running: RunningTarget): readonly string[] {
+  return usedDatabases(running)
+    .filter(({ store, further }) => further !== undefined && !running.ownServers?.includes(store))
+    .map(
+      ({ further }) =>
+        `the database ${further} is not restored, because it is on your own server: let the run start a server`,
+    );
+}
+
+function settingsOf({ start, tables, effects, totals }: TargetFile): readonly (readonly [string, string])[] {
+  // In a stack, a URL names one of its services.
+  const variables = Object.entries(start?.compose === undefined ? (start?.env ?? {}) : {});
+  const queried = Object.entries({ tables, effects, totals }).flatMap(([name, source]) =>
+    source !== undefined && "on" in source ? [source.on ?? []].flat().map((url) => [`${name}.on`, url] as const) : [],
+  );
+  return [...variables.map(([name, value]) => [`start.env.${name}`, String(value)] as const), ...queried];
+}

@@ -1,0 +1,82 @@
+/** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
+import type { RestorableStore } from "../../../model/run/store-state.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import { containerStores, type FolderStore, folderStores } from "../../../stores/folder-stores.ts";
+import { FurtherDatabases } from "../../../stores/further-databases.ts";
+import { storeAt } from "../../../stores/list.ts";
+import { namedStore } from "../../../stores/named-store.ts";
+import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
+import type { UserRights } from "./user-rights.ts";
+
+export interface OpenedStores {
+  /** The caller disposes of each. */
+  readonly stores: readonly RestorableStore[];
+  /** A sentence for each store that keeps its state through a restore. It grows with what the service does. */
+  readonly unrestored: readonly string[];
+  /** A sentence for what is restored, but has no rows to compare. It does not keep a run from passing. */
+  readonly uncompared: readonly string[];
+}
+
+/**
+ * Call it before the first request that a checkpoint is to hold. With `rights`, the service obeys its row security.
+ * `logsWrites`: large tables get triggers, which make checkpoints fast, and the writes of the service a little slower.
+ */
+export async function openStores(
+  { running, target, signal }: Pick<Stage, "running" | "target" | "signal">,
+  rights?: UserRights,
+  logsWrites = true,
+): Promise<OpenedStores> {
+  const stores: RestorableStore[] = [];
+  const refused: string[] = [];
+  const further: FurtherDatabases[] = [];
+  const folders: FolderStore[] = [];
+  const owners = new Map<string, string>();
+  const add = async (name: string, opened: RestorableStore | string): Promise<void> => {
+    if (typeof opened === "string") return void refused.push(`${name} is not restored, because ${opened}`);
+    const store = namedStore(name, opened, owners);
+    stores.push(store);
+    // The first reading takes the names of the tables, so they are the same in every run.
+    await store.read();
+  };
+  const standIns = [running.dependencies?.standIns ?? [], running.processor?.standIn ?? []].flat();
+  try {
+    const urls = new Map<string, string>();
+    for (const [name, url] of Object.entries(running.databases))
+      urls.set(name, (await rights?.limit(name, url, { running, target, signal })) ?? url);
+    for (const [name, url] of urls) {
+      const mayLog = logsWrites && running.ownServers?.includes(name);
+      await add(name, (await storeAt(url)?.restorable?.(url, signal, mayLog)) ?? NO_SUPPORT);
+    }
+    for (const [name, url] of urls) {
+      const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
+      if (!list) continue;
+      const databases = new FurtherDatabases(list, owners);
+      further.push(databases);
+      stores.push(databases);
+      await databases.read();
+    }
+    for (const standIn of standIns) await add(standIn.name, standIn.restorable());
+    if (running.broker !== null) await add("RabbitMQ", running.broker.restorable());
+    const options = { ignored: target.file.tables?.ignore ?? [], owners, signal, logsWrites };
+    folders.push(...folderStores(running, options), ...(await containerStores(running, options)));
+    stores.push(...folders.map(({ store }) => store));
+    for (const { store } of folders) await store.read();
+  } catch (error) {
+    await Promise.all(stores.map((store) => store[Symbol.asyncDispose]()));
+    throw error;
+  }
+  return {
+    stores,
+    get uncompared() {
+      return folders.flatMap((one) => one.uncompared?.() ?? []);
+    },
+    get unrestored() {
+      return [
+        ...foreignStores(target.file, running),
+        ...refused,
+        ...further.flatMap((one) => one.unrestored),
+        ...folders.flatMap((one) => one.unrestored()),
+      ];
+    },
+  };
+}

@@ -1,0 +1,336 @@
+/** The running service with all that the run owns of it. It takes checkpoints, and restores them in place. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../../../core/settle-all.ts";
+import type { LockWaits } from "../../../environment/databases/lock-waits.ts";
+import { until } from "../../../environment/until.ts";
+import { differencesBetween, type StateChange, siteOfDifference } from "../../../model/run/state-changes.ts";
+import type { StoreState } from "../../../model/run/store-state.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import { rulesOf } from "../../../runner/tables/table-rules.ts";
+import { ANY_TABLE, Polls } from "../background/polls.ts";
+import { hasNearJob, jobsIn, QueueJobs } from "../background/queue-jobs.ts";
+import { StrayWrites } from "../background/stray-writes.ts";
+import { Noise } from "../clean/noise.ts";
+import { Gate } from "../gate/gate.ts";
+import { type ChangedRow, type Checkpoint, changedRows } from "../state/checkpoint.ts";
+import { Deadlines } from "../state/deadlines.ts";
+import { Expiries } from "../state/expiries.ts";
+import { maskedChanges } from "../state/masked-changes.ts";
+import { type TimeShift, withShiftedTimes } from "../state/stored-times.ts";
+import { openStores } from "./open-stores.ts";
+import { StartWrites } from "./start-writes.ts";
+import { UserRights } from "./user-rights.ts";
+
+/** A handler may write just after its response. */
+export const QUIET_MS = 10;
+/** A wait for a slower poll would cost each trial too much. */
+export const POLL_MS_MAX = 3_000;
+/** For how long the idle service is observed. The longer time is for a poll that came only once. */
+const OBSERVE_MS = { least: 1_200, most: 2_400 };
+/** Limit for work that never stops. */
+const SETTLE_MS = 5_000;
+/** A later time is a date that the service has computed, and no lease. */
+const LEASE_MS_MAX = 25 * 3_600_000;
+/** Limit for a worker to ask for a job again after its start. */
+const WORKER_START_MS = 20_000;
+const SKIPPED_IDS = 1_000n;
+
+export interface RestoreOptions {
+  /** The service keeps state in its memory. */
+  readonly restarts?: boolean;
+  /** The service signs or compares its stored times, so they cannot be made as young as they were. */
+  readonly keepsTimes?: boolean;
+  /** All counters jump ahead, which shows the values that come from them. */
+  readonly skipsIds?: boolean;
+}
+
+export class RestorableTarget implements AsyncDisposable {
+  readonly polls = new Polls();
+  readonly jobs = new QueueJobs(() => this.checkpoint());
+  readonly expiries = new Expiries();
+  readonly startWrites = new StartWrites();
+  readonly strays = new StrayWrites();
+  readonly gate: Gate;
+  /** The environments of a journey share it. */
+  noise: Noise;
+  /** Neither a restart nor a new recording has made each route play clean. */
+  isLastResort = false;
+  /** A restart has not cured a control on this recording, so the next one would not either. */
+  isRestartUseless = false;
+  /** A restart has cured a route. So the plays of one route may leave a memory that does not suit the next. */
+  hasMemory = false;
+  /** The name of the route that had the last play. */
+  lastPlayed = "";
+  /** The times that requests name. They stay as they are. */
+  readonly namedTimes = new Set<number>();
+  /** By the name of a request whose handler goes on after its response: the last step of that handler. */
+  readonly lastLateSteps = new Map<string, string>();
+  readonly rights: UserRights;
+  readonly first: Checkpoint;
+  readonly #deadlines: Deadlines;
+  #stage: Stage;
+  readonly #opened: Awaited<ReturnType<typeof openStores>>;
+  readonly #locks: LockWaits;
+  readonly #endWatch: (() => void) | undefined;
+  #beforeStart: Checkpoint | undefined;
+
+  static async open(stage: Stage): Promise<RestorableTarget> {
+    const rights = new UserRights();
+    const opening = settleAll([openStores(stage, rights), stage.running.lockWaits(stage.signal)]);
+    const [opened, locks] = await opening.catch(async (error: unknown) => {
+      await rights[Symbol.asyncDispose]();
+      throw error;
+    });
+    const first = { atMs: Date.now(), states: await settleAll(opened.stores.map((store) => store.read())) };
+    return new RestorableTarget(stage, opened, locks, rights, first);
+  }
+
+  private constructor(
+    stage: Stage,
+    opened: Awaited<ReturnType<typeof openStores>>,
+    locks: LockWaits,
+    rights: UserRights,
+    first: Checkpoint,
+  ) {
+    this.#stage = stage;
+    this.#opened = opened;
+    this.noise = new Noise(rulesOf(stage.target.file).ignore);
+    this.#locks = locks;
+    this.rights = rights;
+    this.first = first;
+    this.#deadlines = new Deadlines(first.atMs);
+    this.gate = new Gate(stage.running, this.polls);
+    // A race may end a process too, and its client then has no response.
+    this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
+  }
+
+  /** For a run that takes over the running service. Its signal and its secrets apply from now on. */
+  movedTo(stage: Stage): this {
+    this.#stage = stage;
+    return this;
+  }
+
+  get varying(): Noise["varying"] {
+    return this.noise.varying;
+  }
+
+  /** The stores that no checkpoint holds, in sentences. */
+  get unrestored(): readonly string[] {
+    return this.#opened.unrestored;
+  }
+
+  /** What is restored but not compared, in sentences. */
+  get uncompared(): readonly string[] {
+    return this.#opened.uncompared;
+  }
+
+  /** Learns the polls, and what changes without a request. Resolves to the latter. */
+  async listen(): Promise<readonly string[]> {
+    const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
+      const before = await this.checkpoint();
+      await wait();
+      return differencesBetween(this.changes(before, await this.checkpoint()), [], {}).map(siteOfDifference);
+    };
+    this.gate.isUnasked = true;
+    const early = await sitesDuring(() => sleep(OBSERVE_MS.least, undefined, { signal: this.#stage.signal }));
+    const isKnown = (): boolean => early.length === 0 && !this.polls.hasUnknownPeriod;
+    const late = await sitesDuring(() => until(isKnown, OBSERVE_MS.most - OBSERVE_MS.least));
+    this.gate.isUnasked = false;
+    const restless = [...new Set(early.filter((site) => late.includes(site)))];
+    for (const site of restless) this.varying[site] = "write";
+    return restless;
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    const from = performance.now();
+    const checkpoint = { atMs: Date.now(), states: await settleAll(this.#opened.stores.map((store) => store.read())) };
+    this.jobs.note(checkpoint);
+    this.polls.noteQueues(jobsIn(checkpoint) !== undefined && !hasNearJob(checkpoint), from);
+    return checkpoint;
+  }
+
+  changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
+    return this.#changes(from, to, (row) => this.expiries.hasRunOut(row, to));
+  }
+
+  /** Without the usual writes of a start. `isOfRequests` knows the places that requests write. */
+  changesOfPlay(base: Checkpoint, now: Checkpoint, isOfRequests: (place: string) => boolean): readonly StateChange[] {
+    return this.#changes(base, now, (row) => {
+      this.expiries.note(row, base, now);
+      return this.expiries.hasRunOut(row, now) || this.startWrites.has(row, isOfRequests(row.place));
+    });
+  }
+
+  /** Only what no route compares is left out. */
+  isEqual(one: readonly StateChange[], other: readonly StateChange[]): boolean {
+    return differencesBetween(one, other, this.varying).length === 0;
+  }
+
+  /** Resolves to the state that the stores then have. Its leases are as young as they were in the checkpoint. */
+  async restore(checkpoint: Checkpoint, options: RestoreOptions = {}): Promise<Checkpoint> {
+    this.#stage.signal.throwIfAborted();
+    const write = async (): Promise<Checkpoint> => {
+      await this.strays.beforeRestore();
+      const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
+      const states = this.#shifted(checkpoint, this.first, seconds);
+      await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      this.#deadlines.forgetAges();
+      this.polls.forgetWrites();
+      this.startWrites.forgetPlay();
+      this.gate.reset();
+      return this.checkpoint();
+    };
+    await this.untilUp();
+    // A transaction that the service has left open keeps its locks until the restart. The second write tells any other error.
+    const restored = options.restarts ? null : await this.gate.paused(0, write).catch(() => null);
+    if (restored !== null) return restored;
+    await this.restart(write);
+    return this.gate.paused(QUIET_MS, write);
+  }
+
+  /** Makes the times older that were stored since a checkpoint, and that `mayMove` accepts. */
+  async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
+    const write = async (): Promise<void> => {
+      const now = await this.checkpoint();
+      const states = this.#shifted(now, since, -Math.ceil(ms / 1000), mayMove);
+      await this.#write(states);
+      this.#deadlines.noteAges(changedRows(now, { ...now, states }));
+    };
+    // A row that the service keeps locked cannot age, and its lock does not either.
+    await this.gate.paused(QUIET_MS, write).catch(() => undefined);
+    this.polls.wrote([ANY_TABLE]);
+    this.polls.disturb();
+    if (wakesQueues && this.gate.hasQueue && (await this.jobs.areNear())) await this.#wakeQueues();
+  }
+
+  /** Call it when a killed process is about to start again. */
+  async beforeStart(): Promise<void> {
+    this.#beforeStart = await this.checkpoint();
+    await this.rights.setStarting(true);
+  }
+
+  /** Call it when that process is ready. */
+  async afterStart(): Promise<void> {
+    this.polls.noteStart();
+    await this.rights.setStarting(false);
+    await this.settle(QUIET_MS);
+    if (this.#beforeStart) this.startWrites.note(this.#beforeStart, await this.checkpoint());
+  }
+
+  /** Restarts the workers and the last replica. The first one may hold sessions, so it restarts only with `mayBeFirst`. */
+  async restartSpare(mayBeFirst: boolean): Promise<void> {
+    const { urls, controls, workers } = this.#stage.running;
+    const replicas = urls.length > 1 || mayBeFirst ? [urls.length - 1] : [];
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      await settleAll([...replicas.map((one) => controls.kill?.(one)), ...names.map((name) => workers?.kill(name))]);
+      for (const replica of replicas) await controls.restart?.(replica);
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+    });
+    await this.settle(QUIET_MS);
+  }
+
+  /** Waits for a silence, and for the polls of at most this period. */
+  async settle(quietMs: number, pollMsMax = 0): Promise<void> {
+    await this.untilUp();
+    await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax));
+  }
+
+  /** Waits for the handlers, which may add a job after their response, and then for the queues. False: a job is still due. */
+  async drain(quietMs: number, isAfterFault = false): Promise<boolean> {
+    if (this.jobs.isKnown) await this.settle(quietMs);
+    const isDone = await this.jobs.untilDone(isAfterFault);
+    await this.settle(quietMs);
+    return isDone;
+  }
+
+  isSettled(quietMs: number, pollMsMax = 0): boolean {
+    this.#stage.signal.throwIfAborted();
+    return this.gate.isQuiet(quietMs) && !this.polls.isAnyDue(pollMsMax);
+  }
+
+  async untilUp(): Promise<void> {
+    await this.#stage.running.supervision?.settled();
+  }
+
+  /** A statement waits for a lock. */
+  async isBlocked(): Promise<boolean> {
+    for (const { pid, database } of this.gate.sessionsAtWork)
+      if (pid !== null && (await this.#locks.blockersOf(pid, database)).length > 0) return true;
+    return false;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#endWatch?.();
+    this.gate[Symbol.dispose]();
+    await Promise.allSettled(
+      [this.#locks, this.rights, ...this.#opened.stores].map((one) => one[Symbol.asyncDispose]()),
+    );
+  }
+
+  #changes(from: Checkpoint, to: Checkpoint, isLeftOut: (row: ChangedRow) => boolean): readonly StateChange[] {
+    const masks = { beganMs: this.first.atMs, secrets: this.#stage.secrets, deadlines: this.#deadlines };
+    return maskedChanges(from, to, { ...masks, isLeftOut });
+  }
+
+  /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
+  async #wakeQueues(): Promise<void> {
+    const { workers } = this.#stage.running;
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      if (names.length === 0) return this.restart(async () => undefined);
+      await settleAll(names.map((name) => workers?.kill(name)));
+      const before = this.gate.waitsForJobs;
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+      await until(() => this.gate.waitsForJobs > before, WORKER_START_MS);
+    });
+    await this.jobs.untilNone();
+  }
+
+  /** A service may read its stores into memory when it starts, so they are written first. */
+  async restart(meanwhile: () => Promise<unknown>): Promise<void> {
+    const { urls, controls, workers } = this.#stage.running;
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      await settleAll([
+        ...urls.map((_, replica) => controls.kill?.(replica)),
+        ...names.map((name) => workers?.kill(name)),
+      ]);
+      await meanwhile();
+      // The schema exists, so they start together. One that collides with another is started again.
+      await settleAll([
+        ...urls.map((_, replica) => controls.restart?.(replica)),
+        ...names.map((name) => workers?.untilBack(name)),
+      ]);
+    });
+  }
+
+  async #starting(work: () => Promise<void>): Promise<void> {
+    await this.rights.setStarting(true);
+    await this.gate.asking(work);
+    this.polls.noteStart();
+    await this.rights.setStarting(false);
+  }
+
+  #shifted(
+    { states, atMs }: Checkpoint,
+    since: Checkpoint,
+    seconds: number,
+    mayMove: TimeShift["moves"] = () => true,
+  ): readonly StoreState[] {
+    const moves = (ms: number, site: string): boolean =>
+      Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) && !this.namedTimes.has(ms) && mayMove(ms, site);
+    return states.map((state, at) =>
+      withShiftedTimes(state, { seconds, since: since.states[at], isDeep: seconds < 0, moves }),
+    );
+  }
+
+  async #write(states: readonly StoreState[]): Promise<void> {
+    await settleAll(states.map((state, at) => this.#opened.stores[at]?.write(state)));
+  }
+}
+
+function withSkippedIds(state: StoreState): StoreState {
+  return { ...state, counters: new Map([...state.counters].map(([name, next]) => [name, next + SKIPPED_IDS])) };
+}

@@ -1,0 +1,43 @@
+/** The state of all stores of a run at one moment, and the rows in which two such states differ. */
+import { differingIds } from "../../../model/run/layered-rows.ts";
+import { hasText } from "../../../model/run/row-search.ts";
+import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
+
+export interface Checkpoint {
+  /** By `Date.now()`. */
+  readonly atMs: number;
+  /** In the order of the stores. */
+  readonly states: readonly StoreState[];
+}
+
+export interface ChangedRow {
+  readonly place: string;
+  readonly table: TableState;
+  readonly id: string;
+  readonly before: Row | undefined;
+  readonly after: Row | undefined;
+}
+
+export function tablesIn({ states }: Checkpoint): ReadonlyMap<string, TableState> {
+  return new Map(states.flatMap(({ tables }) => [...tables]));
+}
+
+export function changedRows(from: Checkpoint, to: Checkpoint): readonly ChangedRow[] {
+  if (to.states.every(({ tables }, at) => tables === from.states[at]?.tables)) return [];
+  const [old, now] = [tablesIn(from), tablesIn(to)];
+  return [...new Map([...old, ...now])].flatMap(([place, table]) => {
+    const [before, after] = [old.get(place)?.rows, now.get(place)?.rows];
+    return differingIds(before, after).map((id) => ({
+      place,
+      table,
+      id,
+      before: before?.get(id),
+      after: after?.get(id),
+    }));
+  });
+}
+
+/** Is this text anywhere in the stores? */
+export function holds({ states }: Checkpoint, text: string): boolean {
+  return states.some(({ tables }) => [...tables.values()].some(({ rows }) => hasText(rows, text)));
+}
