@@ -7,6 +7,7 @@ import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { RecordedRuleReading } from "../model/run/owner-rules.ts";
 import { hasDefaultContract } from "../model/run/replay-settings.ts";
+import { groupFromStored } from "../model/run/stored-route.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -84,7 +85,7 @@ export class HistoryBuilder {
         for (const one of this.#templates.eventsOf(event)) this.add(one);
         return;
       case "related":
-        this.#draft(event.scenario).related.set(event.group.name, event.group);
+        this.#draft(event.scenario).related.set(event.group.name, groupFromStored(event.group));
         return;
       case "released":
         this.#draft(event.receipt.scenario).receipts.push(event.receipt);

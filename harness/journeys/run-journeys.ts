@@ -4,6 +4,7 @@ import { addAbortListener } from "node:events";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
+import { routeEvent } from "../model/run/stored-route.ts";
 import { TrialTraces } from "../runner/trace/trial-traces.ts";
 import type { RelatedStep } from "../runner/trials/related/group-run.ts";
 import type { TrialTools } from "../runner/trials/trial.ts";
@@ -68,7 +69,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       for (const one of own) {
         const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
         groups.push(group);
-        stage.journal.record({ type: "related", at: stage.now(), scenario, group });
+        stage.journal.record(routeEvent(group, scenario, stage.now()));
       }
     };
     // An interrupted run does not wait for a trial or an environment that ends slowly.
@@ -103,10 +104,10 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   };
   for (const one of journeys)
     if (!only || groups.length === 0) await runOne(one, (request) => choice.wants(one[0], request));
-  choice.check(groups.map(({ restored }) => restored.route));
+  choice.check(groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
   for (const one of journeys.filter(([name]) => choice.spares.has(name)))
-    if (groups.every(({ restored }) => restored.answer === "untested"))
+    if (groups.every(({ facts }) => facts.answer === "untested"))
       await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
   // An inconclusive scenario may run again in this environment.
   await target.restore(start);

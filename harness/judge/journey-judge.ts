@@ -5,7 +5,7 @@
 import type { Footprints, Question, WatchedTables } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import type { Proof } from "../model/run/invariant.ts";
-import { isRouteGroup, type RouteGroup, type RouteTrial } from "../model/run/route-group.ts";
+import { hasRoutes, type RouteGroup, type RouteTrial } from "../model/run/route-group.ts";
 import type { Harm } from "../model/target/harm.ts";
 import type { Told } from "./ledger/harm.ts";
 import type { Place } from "./proof/place.ts";
@@ -39,7 +39,7 @@ export interface JourneyHistory extends History {
 
 /** Undefined: these scenarios have no route of a journey. Throws if they have one and no judge, which would hide it. */
 export function journeyJudgeOf(scenarios: readonly JourneyHistory[]): JourneyJudge | undefined {
-  const scenario = scenarios.find(({ related }) => related?.some(isRouteGroup));
+  const scenario = scenarios.find(hasRoutes);
   if (scenario && !scenario.journeyJudge) throw new Error("a history with a journey needs `withJourneyJudge`");
   return scenario?.journeyJudge;
 }

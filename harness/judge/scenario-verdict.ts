@@ -6,7 +6,7 @@ import type { History, RunHistory } from "../model/run/history.ts";
 import { checkSafely, combine, type Invariant, type Result, type Verdict } from "../model/run/invariant.ts";
 import type { Route } from "../model/run/outbound.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
-import { isRouteGroup } from "../model/run/route-group.ts";
+import { hasRoutes } from "../model/run/route-group.ts";
 import { isWorkFault } from "../model/run/work.ts";
 import { invariantsOfScenario, untestedOrder } from "./applicable.ts";
 import { hasFailedRead } from "./evidence/calls/failed-read.ts";
@@ -169,7 +169,7 @@ function skipped(history: History, reason: string): ScenarioVerdict {
 function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   return (
     verdict.result === "fail" &&
-    (history.related?.some(isRouteGroup) ||
+    (hasRoutes(history) ||
       (history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
       verdict.violations.some(({ harm }) => harm === "twice"))
   );

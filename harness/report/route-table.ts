@@ -33,9 +33,9 @@ export function routesIn(
   const untested = (run?.untested ?? []).map(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
   );
-  const ofSuites = groups.flatMap(({ restored }) => restored.suiteGaps ?? []).map(gapRowOf);
+  const ofSuites = groups.flatMap(({ facts }) => facts.suiteGaps ?? []).map(gapRowOf);
   const routes = joinedRoutes([...rows, ...untested, ...ofSuites, ...unreachedRows(groups, run?.untested ?? [])]);
-  const hasSuite = groups.some(({ restored }) => restored.suiteGaps);
+  const hasSuite = groups.some(({ facts }) => facts.suiteGaps);
   return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
 }
 
@@ -44,7 +44,7 @@ function gapRowOf({ route, reason }: RouteGap): ReportedRoute {
 }
 
 function unreachedRows(groups: readonly RouteGroup[], listed: readonly string[]): readonly ReportedRoute[] {
-  const [first = [], ...others] = groups.flatMap(({ restored: { unreached } }) => (unreached ? [unreached] : []));
+  const [first = [], ...others] = groups.flatMap(({ facts: { unreached } }) => (unreached ? [unreached] : []));
   return first
     .filter(
       (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),

@@ -35,11 +35,11 @@ export async function saveSnapshots(
   const lines: string[] = [];
   for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
     const path = resolve(directory, snapshotNameOf(name, journey));
-    const own = groups.filter(({ restored }) => restored.journey === name);
+    const own = groups.filter(({ facts }) => facts.journey === name);
     const seen = [...grouped(own, (one) => lineOf(one, own, journey))].map(([line, ways]) => seenRouteOf(line, ways));
     const isFirst = Object.keys(journey.saved ?? {}).length === 0;
     // The list of logs is written only once, so it needs the clean plays of all routes.
-    if (isFirst && own.some(({ restored }) => restored.isUnfinished && !restored.repeat)) {
+    if (isFirst && own.some(({ facts }) => facts.isUnfinished && !facts.repeat)) {
       lines.push(`${shownPath(path)} was not filled, because the run ended early: run with --update-routes`);
       continue;
     }
@@ -50,7 +50,7 @@ export async function saveSnapshots(
     const text = updatedSnapshot(old, seen, extent === "only" && own.length > 0, logs);
     if (text !== old) await write(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
-    const unsafe = new Set(own.flatMap(({ restored }) => (restored.wasSafe ? restored.route : [])));
+    const unsafe = new Set(own.flatMap(({ facts }) => (facts.wasSafe ? facts.route : [])));
     lines.push(
       text === old
         ? `${shownPath(path)} is unchanged`
@@ -72,18 +72,18 @@ function logsIn(groups: readonly RouteGroup[]): readonly string[] {
 }
 
 /** A route moves to its present name, unless the line with its former name has an answer or shows a regression. */
-function lineOf({ restored }: RouteGroup, all: readonly RouteGroup[], journey: JourneyFile): string {
-  const { route, formerRoute = route } = restored;
+function lineOf({ facts }: RouteGroup, all: readonly RouteGroup[], journey: JourneyFile): string {
+  const { route, formerRoute = route } = facts;
   const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);
   // One former name may stand for several routes, and its line needs all of them.
-  const stays = all.some(({ restored: one }) => one.formerRoute === formerRoute && (one.answer || one.wasSafe));
+  const stays = all.some(({ facts: one }) => one.formerRoute === formerRoute && (one.answer || one.wasSafe));
   const isFormer = stays && !lines.includes(plainRoute(route)) && lines.includes(plainRoute(formerRoute));
   return plainRoute(isFormer ? formerRoute : route);
 }
 
 function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {
-  const { route } = ways[0].restored;
-  const effects = ways.flatMap(({ restored }) => repeatOf(restored)?.effect ?? []);
+  const { route } = ways[0].facts;
+  const effects = ways.flatMap(({ facts }) => repeatOf(facts)?.effect ?? []);
   return {
     route: withoutEnvironment(plainRoute(route) === line ? route : line),
     effects: effects.length === ways.length ? effects : [],

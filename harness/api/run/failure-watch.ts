@@ -17,6 +17,7 @@ import type { Event, StageName } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
+import { isRouteGroup } from "../../model/run/route-group.ts";
 import { excerpt, type Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { isCertainlyNew } from "../../report/known.ts";
@@ -115,7 +116,7 @@ export class FailureWatch implements ScenarioWatch {
         );
       },
       fail: (group) => {
-        if (group.restored) return this.#failRoute(id, group);
+        if (isRouteGroup(group)) return this.#failRoute(id, group);
         const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
         const suspects = verdict ? this.#suspectsIn(verdict, stage, stage.now()) : [];
         const worst = suspects.find(isTwice);

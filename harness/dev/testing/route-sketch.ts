@@ -10,6 +10,7 @@ import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteFacts, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
+import { routeEvent } from "../../model/run/stored-route.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
@@ -26,7 +27,7 @@ export interface RouteSketch extends Partial<RouteFacts> {
   readonly rows?: number;
   readonly statuses?: readonly [number, number];
   /** In place of `table` and `rows`: what one clean request changes, what two do, and what the trial does. */
-  readonly changes?: Partial<Record<"once" | "twice" | "found", readonly StateChange[]>>;
+  readonly changes?: Partial<Record<"once" | "twice" | "actual", readonly StateChange[]>>;
   /** Both requests go to one replica, so the record cannot tell their steps apart. */
   readonly isOneReplica?: boolean;
   readonly trial?: Partial<ConfirmedTrial>;
@@ -64,7 +65,7 @@ function reportWith(
   untested: readonly string[],
   known?: readonly KnownFile[],
 ): Report {
-  const groups = routes.map((group): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group }));
+  const groups = routes.map((group) => routeEvent(group, SCENARIO, 30_000));
   const events = sketch
     .events()
     .map(
@@ -108,7 +109,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
       })),
     },
   });
-  const own = played(rows, statuses, changes.found);
+  const own = played(rows, statuses, changes.actual);
   const tried: ConfirmedTrial = {
     ...own,
     reference: `trial-${index}`,
@@ -127,7 +128,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
   };
   return {
     ...groupOf({ name, kind: "journey", measures: {}, members: [name] }, []),
-    restored: {
+    facts: {
       journey: "smoke",
       onceBy: { [name]: "header" },
       repeat: { effect: "same-response", status: 201 },

@@ -53,7 +53,7 @@ export function group(
 ): RouteGroup {
   return {
     ...groupOf({ name: "A", kind: "journey", measures: {}, members: ["A"] }, []),
-    restored: {
+    facts: {
       journey: "smoke",
       route: "A",
       onceBy: {},

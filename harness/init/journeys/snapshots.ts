@@ -48,10 +48,9 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
     signal.throwIfAborted();
     const notes = [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, "all"))];
-    if (groups.some(({ restored }) => restored.repeat !== undefined || restored.notTested === undefined))
-      return { notes };
+    if (groups.some(({ facts }) => facts.repeat !== undefined || facts.notTested === undefined)) return { notes };
     const [first] = groups;
-    if (first !== undefined) return refused(notes, `${first.restored.route}: ${first.restored.notTested}`);
+    if (first !== undefined) return refused(notes, `${first.facts.route}: ${first.facts.notTested}`);
     return refused(
       notes,
       "no recorded request changed a store of the run or called a mock. Let the test send a request that writes",
@@ -72,7 +71,7 @@ function refused(notes: readonly string[], reason: string): Survey {
 }
 
 function notesOf(group: RouteGroup): readonly string[] {
-  const { route, repeat, onceBy, answer, notTested } = group.restored;
+  const { route, repeat, onceBy, answer, notTested } = group.facts;
   if (repeat === undefined) return answer === "untested" ? [] : [`${route} was not saved: ${notTested}`];
   if (repeat.effect === "runs-again" && group.name in onceBy)
     return [`a repeat of ${route} runs again, although it must count once. A run reports that`];

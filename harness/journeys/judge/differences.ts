@@ -14,9 +14,9 @@ export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: Rou
 }
 
 /** What another route makes vary is masked only in the trials that have a request of that route. */
-export function varyingIn({ restored }: RouteGroup, { sent }: RouteTrial): Varying {
-  const routes = sent.map((member) => restored.requests?.[member]?.route ?? "");
-  return Object.assign({}, restored.varying, ...routes.map((route) => restored.varyingWith?.[route]));
+export function varyingIn({ facts }: RouteGroup, { sent }: RouteTrial): Varying {
+  const routes = sent.map((member) => facts.requests?.[member]?.route ?? "");
+  return Object.assign({}, facts.varying, ...routes.map((route) => facts.varyingWith?.[route]));
 }
 
 export function isListedIn(names: readonly string[], { change, column }: StateDifference): boolean {

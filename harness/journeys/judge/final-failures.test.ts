@@ -25,7 +25,7 @@ function fails(
   end: NonNullable<RouteSketch["end"]>,
 ) {
   const fault = { id: "call-failed", form, member: "POST /pay #1", place: call.place } as const;
-  const changes = { once: [call, ...PAID], found: actual };
+  const changes = { once: [call, ...PAID], actual };
   return (
     reportOfRoutes([{ route: "POST /pay", statuses, changes, end, trial: { kind: "fault", fault } }]).verdict === "fail"
   );

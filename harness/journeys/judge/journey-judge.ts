@@ -21,7 +21,7 @@
 import { extended } from "../../judge/extended.ts";
 import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { isRouteGroup } from "../../model/run/route-group.ts";
+import { hasRoutes } from "../../model/run/route-group.ts";
 import { keyLifeQuestions } from "./key-life-questions.ts";
 import { providerQuestions } from "./provider-doubts.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
@@ -44,7 +44,7 @@ const journeyJudge: JourneyJudge = {
   },
   obstacles: (group) => [
     ...routeObstacles(group),
-    ...(group.restored.lostRoutes ?? []).map(({ route, reason }) => `${route}: ${reason}`),
+    ...(group.facts.lostRoutes ?? []).map(({ route, reason }) => `${route}: ${reason}`),
   ],
   footprints: routeFootprints,
   repeatQuestions: routeQuestions,
@@ -58,7 +58,7 @@ const journeyJudge: JourneyJudge = {
 export function withJourneyJudge(history: RunHistory): RunHistory {
   const { scenarios, experiments } = history;
   const added: Partial<JourneyHistory> = { journeyJudge };
-  const withJudge = (one: History): History => (one.related?.some(isRouteGroup) ? extended(one, added) : one);
+  const withJudge = (one: History): History => (hasRoutes(one) ? extended(one, added) : one);
   return {
     ...history,
     scenarios: scenarios.map(withJudge),

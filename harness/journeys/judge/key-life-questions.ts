@@ -7,12 +7,12 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 const DAY_MS = 86_400_000;
 
 export function keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[] {
-  const keptMsOf = ({ restored }: RouteGroup): number => restored.keyLife?.forgotten?.keptMs ?? DAY_MS;
+  const keptMsOf = ({ facts }: RouteGroup): number => facts.keyLife?.forgotten?.keptMs ?? DAY_MS;
   const all = groups.toSorted((one, other) => keptMsOf(one) - keptMsOf(other)).flatMap(questionsOf);
   return [...grouped(all, ({ choices }) => choices[0]?.line).values()].map(([first]) => first);
 }
 
-function questionsOf({ restored: { route, journey, keyLife = {} } }: RouteGroup): readonly Question[] {
+function questionsOf({ facts: { route, journey, keyLife = {} } }: RouteGroup): readonly Question[] {
   const { forgotten, retriedDecline, deadJob } = keyLife;
   const choice = (when: string, setting: string) => ({ when, line: `journeys.${journey}.${setting}` });
   const questions: Question[] = [];

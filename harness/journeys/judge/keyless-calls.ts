@@ -9,7 +9,7 @@ type DifferenceContext = Comparison & { readonly difference: StateDifference };
 /** No check is atomic with the call, so the paused owner makes it after its successor has. Each pause explains one. */
 export function isCallOfPausedOwner({ group, trial, difference, differences }: DifferenceContext): boolean {
   const { place } = difference.change;
-  if (difference.side !== "extra" || group.restored.keylessCalls?.[place] === undefined) return false;
+  if (difference.side !== "extra" || group.facts.keylessCalls?.[place] === undefined) return false;
   const extra = differences.filter(({ side, change }) => side === "extra" && change.place === place);
   return extra.length <= (trial.end.callsAfterPause ?? []).filter((site) => site === place).length;
 }
@@ -31,10 +31,10 @@ export function mayMoveMoney(context: DifferenceContext): boolean {
 /** The file lets a fault repeat or lose it. An older history gave such a trial no second play, so it keeps its note. */
 function isTolerated(context: DifferenceContext): boolean {
   const { change, side } = context.difference;
-  const isKeyless = context.group.restored.keylessCalls?.[change.place] !== undefined;
+  const isKeyless = context.group.facts.keylessCalls?.[change.place] !== undefined;
   return isKeyless && mayBeLostOrRepeated(context) === (side === "extra" ? "repeat" : "lose");
 }
 
 function isAnswered({ group, difference }: DifferenceContext): boolean {
-  return group.restored.keylessCalls?.[difference.change.place]?.atMostOnce !== undefined;
+  return group.facts.keylessCalls?.[difference.change.place]?.atMostOnce !== undefined;
 }

@@ -260,7 +260,7 @@ export function decided<Context>(rules: readonly Rule<Context>[], context: Conte
 
 function caseOf(difference: StateDifference, comparison: Comparison): Case {
   const { group, trial } = comparison;
-  const isOnce = promisesOnce(group) || trial.sent.some((member) => member in group.restored.onceBy);
+  const isOnce = promisesOnce(group) || trial.sent.some((member) => member in group.facts.onceBy);
   const likeness = doubtAboutCall(group, difference) ?? likenessOf(difference, comparison);
   return { ...comparison, difference, isOnce, role: roleOf(group, difference, isOnce), likeness };
 }
@@ -284,7 +284,7 @@ function isOfKeyRecord({ role, difference: { side, change }, clean, trial }: Cas
 
 /** Without a success, the retries were the repeats. Earlier releases sent one only after a fault, and did not mark it. */
 function wasRepeated({ group, trial }: Case): boolean {
-  const hasUnmarkedRepeat = group.restored.evidence === undefined && trial.fault !== undefined;
+  const hasUnmarkedRepeat = group.facts.evidence === undefined && trial.fault !== undefined;
   return trial.end.repeat !== undefined || !hasSuccess(trial) || hasUnmarkedRepeat;
 }
 
@@ -292,8 +292,8 @@ function isLikeHarmlessRecord({ likeness, isOnce, group, difference }: Case): bo
   return likeness !== undefined && !isOnce && !mayHaveQuantity(group, difference);
 }
 
-function isOlder({ group: { restored } }: Case): boolean {
-  return restored.evidence === undefined || (restored.snapshot !== undefined && restored.snapshot.logs === undefined);
+function isOlder({ group: { facts } }: Case): boolean {
+  return facts.evidence === undefined || (facts.snapshot !== undefined && facts.snapshot.logs === undefined);
 }
 
 function isCall({ difference }: Case): boolean {
@@ -302,5 +302,5 @@ function isCall({ difference }: Case): boolean {
 
 /** Such a route has its own question. */
 function runsAgain({ group }: Case): boolean {
-  return !promisesOnce(group) && group.restored.repeat?.effect === "runs-again";
+  return !promisesOnce(group) && group.facts.repeat?.effect === "runs-again";
 }

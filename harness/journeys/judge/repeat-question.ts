@@ -14,10 +14,10 @@ import { isRecord, promisesOnce } from "./roles/roles.ts";
 import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
 
 export function questionedRepeat(group: RouteGroup): StateDifference | undefined {
-  const { restored, rules } = group;
+  const { facts, rules } = group;
   if (!isUnanswered(group)) return undefined;
   if (
-    restored.wasSafe &&
+    facts.wasSafe &&
     [...assessmentsOf(group)].some(([{ end }, assessment]) => end.isSecondPlay && isWrong(assessment))
   )
     return undefined;
@@ -26,7 +26,7 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   );
   const isCallOrBalance = (one: StateDifference) =>
     one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
-  const isSentTwiceInUse = (one: StateDifference) => restored.isScheduled || (restored.hasFormToken && isExtraRow(one));
+  const isSentTwiceInUse = (one: StateDifference) => facts.isScheduled || (facts.hasFormToken && isExtraRow(one));
   return (
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
@@ -40,20 +40,20 @@ function removesRow({ side, change: { kind, expires } }: StateDifference): boole
 }
 
 export function routeQuestions(group: RouteGroup): readonly Question[] {
-  const [{ restored }, again] = [group, questionedRepeat(group)];
+  const [{ facts }, again] = [group, questionedRepeat(group)];
   if (again === undefined) return [];
   const choices = [
     { when: "if a retry must not do that", line: routeLineOf(group, "once") },
     { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
   ];
-  const code = restored.source ? ` (${sourceText(restored.source)})` : "";
+  const code = facts.source ? ` (${sourceText(facts.source)})` : "";
   const hasAmount = again.side === "extra" && movesAmount(group, again);
   const quantity = hasAmount ? (amountIn(group, again) ?? quantitiesIn(group, again.change)[0]) : undefined;
   const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
-  const repeat = restored.hasFormToken ? "a double click on" : "a repeat of";
-  const message = `${repeat} ${restored.route} runs again: ${differenceInWords(again)}${amount}${code}`;
+  const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
+  const message = `${repeat} ${facts.route} runs again: ${differenceInWords(again)}${amount}${code}`;
   const column = again.side === "other" && siteOfDifference(again);
-  return [{ name: restored.route, ...(column && { column }), harms: ["twice"], message, choices }];
+  return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
 }
 
 /** Many routes may make one such call. Their questions have its name, so they become one. */
@@ -61,11 +61,11 @@ export function callQuestions(group: RouteGroup): readonly Question[] {
   return (isUnanswered(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
     const doubt = doubtAboutCall(group, one);
     if (doubt === undefined || isListedIn(group.rules.ignore, one)) return [];
-    const message = `after a repeat of ${group.restored.route}, ${differenceInWords(one)}: ${doubt}`;
+    const message = `after a repeat of ${group.facts.route}, ${differenceInWords(one)}: ${doubt}`;
     return { name: one.change.place, harms: ["twice"], message, choices: choicesAt(group, one) };
   });
 }
 
 function isUnanswered(group: RouteGroup): boolean {
-  return group.restored.repeat?.effect === "runs-again" && !promisesOnce(group) && !group.restored.answer;
+  return group.facts.repeat?.effect === "runs-again" && !promisesOnce(group) && !group.facts.answer;
 }

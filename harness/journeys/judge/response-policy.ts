@@ -21,11 +21,8 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "key-in-field",
     level: "note",
     when: "Another payload with a used key gets a success, and the key is a field that may name an object, such as `message_id`",
-    applies: ({ kind, group: { name, restored } }) =>
-      kind === "not-refused" &&
-      restored.onceBy[name] !== "header" &&
-      !restored.isPlainKey &&
-      restored.answer !== "once",
+    applies: ({ kind, group: { name, facts } }) =>
+      kind === "not-refused" && facts.onceBy[name] !== "header" && !facts.isPlainKey && facts.answer !== "once",
   },
   {
     id: "refused-retry",
@@ -67,7 +64,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "other-amount",
     level: "question",
     when: "A success for a key has another amount than the first response, and the route has no answer `once`",
-    applies: ({ field, group }) => field !== undefined && group.restored.answer !== "once",
+    applies: ({ field, group }) => field !== undefined && group.facts.answer !== "once",
   },
   { id: "response", level: "failure", when: "Any other response", applies: () => true },
 ];
@@ -76,8 +73,8 @@ function hasAllWorkOrNone(context: Case): boolean {
   return context.kind === "refused-despite-effect" || (isUndone(context) && leftBy(context).length === 0);
 }
 
-function hasOnlyOwnDeletes({ trial, group: { restored } }: Case): boolean {
-  return restored.route.startsWith("DELETE ") && trial.sent.every((one) => one.includes(restored.route));
+function hasOnlyOwnDeletes({ trial, group: { facts } }: Case): boolean {
+  return facts.route.startsWith("DELETE ") && trial.sent.every((one) => one.includes(facts.route));
 }
 
 function isUndone({ kind }: Case): boolean {
@@ -94,7 +91,7 @@ function isStoredFailure(context: Case): boolean {
   const isFinal = !isBroken(context) && trial.end.responses.at(-1)?.status !== 409;
   const hasEffect = leftBy(context).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
   const storesOnlyFailure = trial.end.changes.some(saysFailed) && !hasEffect;
-  return isFinal && group.restored.onceBy[group.name] !== "event" && storesOnlyFailure;
+  return isFinal && group.facts.onceBy[group.name] !== "event" && storesOnlyFailure;
 }
 
 function leftBy({ group, trial }: Case) {

@@ -14,7 +14,7 @@ export function sequencesFor(group: RouteGroup, trial: RouteTrial): readonly Seq
   return membersOf(trial).reduce<readonly Sequence[]>(
     (sequences, member) => {
       const sent = countOf(trial, member, ["success", "refusal", "unknown"]);
-      const most = member in group.restored.onceBy ? 1 : Math.min(sent, RUNS_MAX);
+      const most = member in group.facts.onceBy ? 1 : Math.min(sent, RUNS_MAX);
       const runs = Array.from({ length: most + 1 }, (_, count) => Array<string>(count).fill(member));
       const possible = runs.slice(Math.min(most, mustRun(group, trial, member)));
       return sequences.flatMap((sequence) => possible.flatMap((own) => merges(sequence, own)));
@@ -65,13 +65,13 @@ export function writesOnce(group: RouteGroup): readonly StateChange[] {
 
 /** The same, with a changed row divided into its cells. */
 export function writesOfRequest(group: RouteGroup): readonly StateDifference[] {
-  return differencesBetween(writesOnce(group), [], group.restored.varying);
+  return differencesBetween(writesOnce(group), [], group.facts.varying);
 }
 
 /** What a second clean request adds to the first. Empty if the two were not played. */
 export const writesOfRepeat = onceFor((group: RouteGroup): readonly StateDifference[] => {
   const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
-  return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.restored.varying) : [];
+  return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.facts.varying) : [];
 });
 
 /** A repeat writes there, although it leaves out other writes of the first request. */
@@ -93,8 +93,8 @@ function membersOf({ end }: RouteTrial): Sequence {
   return [...new Set(end.responses.map(({ member }) => member))];
 }
 
-function mustRun({ name, restored }: RouteGroup, trial: RouteTrial, member: string): number {
-  const runsAgain = member === name && !(member in restored.onceBy) && restored.repeat?.effect === "runs-again";
+function mustRun({ name, facts }: RouteGroup, trial: RouteTrial, member: string): number {
+  const runsAgain = member === name && !(member in facts.onceBy) && facts.repeat?.effect === "runs-again";
   return Math.min(countOf(trial, member, ["success"]), runsAgain ? RUNS_MAX : 1);
 }
 

@@ -66,7 +66,7 @@ function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
 
 /** A copy of the request in a log or beside its key is no other effect. */
 function hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean {
-  const { holdsKey = [] } = group.restored.evidence ?? {};
+  const { holdsKey = [] } = group.facts.evidence ?? {};
   return (besideOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
     const isRecord = holdsKey.includes(change.place) || isOfEachTry(group, change.place);
     const mayBeEffect = !isRecord || isOnlyPlace(group, change.place);

@@ -22,12 +22,12 @@ export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] 
 
 /** The tables in which a repeat adds a row, although it counts as changing nothing. */
 export function recordsOfRepeat(group: RouteGroup): readonly string[] {
-  const { restored, rules } = group;
-  if (restored.repeat?.effect !== "changes-nothing") return [];
+  const { facts, rules } = group;
+  if (facts.repeat?.effect !== "changes-nothing") return [];
   const added = writesOfRepeat(group)
     .filter((one) => isExtraRow(one) && !isListedIn(rules.ignore, one))
     .map(({ change }) => change.place);
-  return [...new Set(added)].filter((place) => !restored.ofEachRequest?.includes(place));
+  return [...new Set(added)].filter((place) => !facts.ofEachRequest?.includes(place));
 }
 
 /** Differences that fail nothing, each with its reason. */
@@ -54,13 +54,13 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
   };
 }
 
-function unsaved({ restored: { isUnsaved, route } }: RouteGroup): readonly string[] {
+function unsaved({ facts: { isUnsaved, route } }: RouteGroup): readonly string[] {
   return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
 }
 
 /** Not every client retries. One with a key does, so there only deleted rows count. */
 function halfDone(group: RouteGroup): readonly string[] {
-  const kinds = group.name in group.restored.onceBy ? ["delete"] : ["delete", "update"];
+  const kinds = group.name in group.facts.onceBy ? ["delete"] : ["delete", "update"];
   const rowsIn = (changes: RouteGroup["trials"][number]["end"]["changes"] = []): number =>
     changes.filter(({ kind, place }) => kinds.includes(kind) && (kind === "delete" || !isInbox(group, place))).length;
   const { changes, beforeJobs = changes } = cleanOf(group, [group.name])?.end ?? {};

@@ -3,7 +3,7 @@
 import { extended } from "../../judge/extended.ts";
 import { allExcused, type Place } from "../../judge/proof/place.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { isRouteGroup, type RouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
+import { type RouteGroup, type RouteTrial, replacingRoute, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
 import { isOfEachTry } from "./right-ends.ts";
@@ -20,8 +20,8 @@ const OF_ROLES: Readonly<Record<Role["kind"], string>> = {
 };
 
 export function routePlaces(recorded: RunHistory): readonly Place[] {
-  return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
-    related.filter(isRouteGroup).flatMap((group) => {
+  return recorded.scenarios.flatMap((history, scenario) =>
+    routeGroupsIn([history]).flatMap((group) => {
       const victims = victimsIn(group);
       // The judge asks no question about a run that was cut short, so a planted defect would seem to pass.
       if (victims.length === 0 || recorded.scenarios[scenario]?.scenario.isCutShort) return [];
@@ -48,9 +48,8 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
               return (victim && planted(group, victim, write, defect)) ?? trial;
             });
             if (trials.every((trial, at) => trial === group.trials[at])) return null;
-            const groups = related.map((one) => (one === group ? { ...group, trials } : one));
             const scenarios = recorded.scenarios.map((one, at) =>
-              at === scenario ? extended(one, { related: groups }) : one,
+              at === scenario ? extended(one, replacingRoute(one, group, { ...group, trials })) : one,
             );
             return { ...recorded, scenarios };
           },
@@ -66,7 +65,7 @@ function excusesOf(group: RouteGroup, write: StateDifference, victim?: RouteTria
   if (role && !isCounted(group, write)) return allExcused(OF_ROLES[role.kind]);
   if (isOfEachTry(group, write.change.place) && !promisesOnce(group) && !isCounted(group, write))
     return allExcused("a repeat that does no other work writes it too");
-  if (group.restored.varying[siteOfDifference(write)]) return allExcused("each clean play writes another value");
+  if (group.facts.varying[siteOfDifference(write)]) return allExcused("each clean play writes another value");
   const isAdded = write.change.kind === "insert" || write.change.kind === "call" || isOtherNumber(group, write);
   const noted = victim && notedDefects(group, victim, write);
   return {

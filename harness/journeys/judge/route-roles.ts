@@ -33,7 +33,7 @@ export interface Masked {
 
 /** The columns of its own writes on which its clean plays disagree. */
 export function maskedIn(group: RouteGroup): readonly Masked[] {
-  const { varying } = group.restored;
+  const { varying } = group.facts;
   const all = writesOnce(group).flatMap(({ place, cells, was = {} }) =>
     Object.keys(cells).flatMap((column): Masked | [] => {
       const name = `${place}.${column}`;

@@ -43,14 +43,14 @@ export function routeTallies(group: RouteGroup): readonly (readonly [string, rea
 /** An older history has no second play for what was a note then, so that can only become a question. */
 function askedInstead(group: RouteGroup, trial: RouteTrial, assessment: Assessment): Assessment | undefined {
   const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
-  if (group.restored.evidence !== undefined || wasPlayedAgain) return undefined;
+  if (group.facts.evidence !== undefined || wasPlayedAgain) return undefined;
   const weighty = assessment.differences.filter(({ level }) => level !== "note");
   if (assessment.response?.level === "failure" || !weighty.every(({ rule }) => FORMER_NOTES.includes(rule)))
     return undefined;
   return { ...assessment, differences: weighty.map((one) => ({ ...one, level: "question" })) };
 }
 
-export function routeLineOf({ restored: { journey, route } }: RouteGroup, answer: RouteAnswer): string {
+export function routeLineOf({ facts: { journey, route } }: RouteGroup, answer: RouteAnswer): string {
   const key = `journeys.${journey}.routes.${route}`;
   return `${/: |[^\w ./:-]/.test(key) ? JSON.stringify(key) : key}: ${answer}`;
 }
@@ -67,7 +67,7 @@ export function choicesAt(group: RouteGroup, difference: StateDifference): Quest
   ];
   // `allowed` would permit far more than this call.
   if (doubtAboutCall(group, difference)) return choices;
-  const { keylessCalls, faultMay } = group.restored;
+  const { keylessCalls, faultMay } = group.facts;
   const { place } = difference.change;
   const isTolerated = keylessCalls?.[place] && faultMay[place] === (difference.side === "missing" ? "lose" : "repeat");
   if (isTolerated && keylessCalls[place]?.atMostOnce !== undefined) return choices;
@@ -95,7 +95,7 @@ function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment)
 
 /** The client may believe in another effect than the one that it has caused. */
 function replayTally(group: RouteGroup, { words }: RouteTrial, field: string): Tally {
-  const { route, journey, volatile = [] } = group.restored;
+  const { route, journey, volatile = [] } = group.facts;
   return {
     source: "table",
     site: route,
@@ -126,7 +126,7 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
   return {
     source: difference.change.kind === "call" ? "call" : "table",
-    site: isOfRoute ? group.restored.route : siteOfDifference(difference),
+    site: isOfRoute ? group.facts.route : siteOfDifference(difference),
     ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
     isProof: level === "failure",
     isMain: false,

@@ -68,7 +68,7 @@ export function routeProof(group: RouteGroup, trial: RouteTrial, assessment: Ass
 
 /** A sentence, if the trial shows that the route is no longer as safe as its snapshot says. */
 export function regressionIn(group: RouteGroup, { kind }: RouteTrial): readonly string[] {
-  const { wasSafe } = group.restored;
+  const { wasSafe } = group.facts;
   if (wasSafe === undefined || kind !== "repeat") return [];
   return [
     `The snapshot says "${repeatInWords(wasSafe)}", and now a repeat runs again. If you intend that, add \`${routeLineOf(group, "allowed")}\``,

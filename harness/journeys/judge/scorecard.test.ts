@@ -65,10 +65,10 @@ describe("whatever the names and values are", () => {
   });
 
   /** The oracle: a situation has a tick if it has a trial, none is missing, and each left exactly the clean rows. */
-  function earned({ trials, restored }: RouteGroup, once: readonly StateChange[]) {
+  function earned({ trials, facts }: RouteGroup, once: readonly StateChange[]) {
     return PLAYED.filter((situation) => {
       const own = trials.filter(({ end }) => end.situation === situation);
-      const isMissed = restored.gaps?.some((gap) => gap.situation === situation);
+      const isMissed = facts.gaps?.some((gap) => gap.situation === situation);
       return (
         own.length > 0 && !isMissed && own.every(({ end }) => JSON.stringify(end.changes) === JSON.stringify(once))
       );

@@ -59,20 +59,17 @@ export function racesWith(group: RouteGroup, other: string): readonly CellTrial[
 
 /** Why the route cannot pass, apart from its failures and questions. Known failures do not excuse these. */
 export function routeObstacles(group: RouteGroup): readonly string[] {
-  const { name, obstacles, restored } = group;
+  const { name, obstacles, facts } = group;
   const open = evidenceOf(group).filter(({ state, isAsked }) => state === "undecided" && !isAsked);
   const firsts = SITUATION_IDS.flatMap((situation) => open.find((one) => one.situation === situation)?.reason ?? []);
   const accept = `To accept that, add \`${routeLineOf(group, "untested")}\``;
-  if (restored.notTested !== undefined && restored.answer !== "untested")
-    return [
-      ...obstacles,
-      restored.isUnfinished ? UNFINISHED : `${name} was not tested: ${restored.notTested}. ${accept}`,
-    ];
+  if (facts.notTested !== undefined && facts.answer !== "untested")
+    return [...obstacles, facts.isUnfinished ? UNFINISHED : `${name} was not tested: ${facts.notTested}. ${accept}`];
   return [...obstacles, ...new Set(firsts.map((reason) => (reason.includes(name) ? reason : `${name}: ${reason}`)))];
 }
 
 const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
-  if (group.restored.answer === "untested")
+  if (group.facts.answer === "untested")
     return SITUATION_IDS.map((situation) => ({ situation, state: "limit", reason: "the target file leaves it out" }));
   const played = trialResults(group).map(([trial, result]) => ofTrial(group, trial, result));
   const hasTrial = (situation: SituationId): boolean => played.some((one) => one.situation === situation);
@@ -83,7 +80,7 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
   ];
   const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
   // An older history does not say why it has no trial.
-  const state = group.restored.gaps === undefined ? "limit" : "undecided";
+  const state = group.facts.gaps === undefined ? "limit" : "undecided";
   return [...all, ...empty.map((situation): Evidence => ({ situation, state, reason: NO_TRIAL }))];
 });
 
@@ -93,7 +90,7 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   return {
     ...result,
     situation: situationOfTrial(group, trial),
-    partner: trial.sent.map((one) => group.restored.requests?.[one]?.route).find((one) => one !== group.restored.route),
+    partner: trial.sent.map((one) => group.facts.requests?.[one]?.route).find((one) => one !== group.facts.route),
     trial: {
       name: plainRequests(trial.words),
       result: result.state === "pass" ? "right" : result.state === "fail" ? "failed" : "undecided",
@@ -108,7 +105,7 @@ function ofGap({ situation, kind, reason, trial }: CellGap, hasTrial: boolean): 
 }
 
 /** With those that an older history stores in other fields. */
-function gapsOf({ restored: { gaps, missedTrials = [], notTested } }: RouteGroup): readonly CellGap[] {
+function gapsOf({ facts: { gaps, missedTrials = [], notTested } }: RouteGroup): readonly CellGap[] {
   const missed = missedTrials.filter((words) => !gaps?.some(({ trial }) => trial === words));
   const isAllOpen = notTested !== undefined && !gaps?.some(({ kind }) => kind === "undecided");
   return [
@@ -124,9 +121,9 @@ function gapsOf({ restored: { gaps, missedTrials = [], notTested } }: RouteGroup
 function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evidence[] {
   const situation = "retry";
   const isAsked =
-    routeQuestions(group).length > 0 || (callQuestions(group).length > 0 && !group.restored.acceptsQuestions);
+    routeQuestions(group).length > 0 || (callQuestions(group).length > 0 && !group.facts.acceptsQuestions);
   if (isAsked) return [{ situation, state: "undecided", reason: "a question is open", isAsked }];
-  const { effect } = repeatOf(group.restored) ?? {};
+  const { effect } = repeatOf(group.facts) ?? {};
   const twice = effect === "runs-again" && promisesOnce(group) && cleanOf(group, [group.name, group.name]);
   const retries = played.filter((one) => one.situation === situation);
   const isUnconfirmed = retries.length > 0 && retries.every(({ state }) => state === "pass");

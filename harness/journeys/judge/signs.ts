@@ -30,7 +30,7 @@ export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): 
 export function isLeftLock({ group, trial, clean, difference }: DifferenceContext): boolean {
   const { change } = difference;
   const hasTime = change.times !== undefined || Object.values(change.cells).includes("<today>");
-  const expires = change.expires || (hasTime && group.restored.evidence?.transient.includes(change.place) === true);
+  const expires = change.expires || (hasTime && group.facts.evidence?.transient.includes(change.place) === true);
   const isLeft = isDisturbed(trial) && isExtraRow(difference) && usualRows(group, clean, change.place).length === 0;
   return (isLeft || isRenewedClaim(group, trial, difference)) && expires && !hasClearQuantity(group, difference);
 }
@@ -63,9 +63,7 @@ export function isReversed(context: DifferenceContext, isRecord: (one: StateDiff
 
 /** A call without a key cannot commit with a write. After a fault it comes at least once, or at most once. */
 export function mayBeLostOrRepeated({ group, trial, difference }: DifferenceContext): "repeat" | "lose" | undefined {
-  return isDisturbed(trial) && difference.side !== "other"
-    ? group.restored.faultMay[difference.change.place]
-    : undefined;
+  return isDisturbed(trial) && difference.side !== "other" ? group.facts.faultMay[difference.change.place] : undefined;
 }
 
 /** A log gets a row from each try, and a count of tries moves by one. */
@@ -90,8 +88,8 @@ export function isDisturbed({ fault, end }: RouteTrial): boolean {
   return fault !== undefined || end.hasExpired === true;
 }
 
-function holdsKey({ restored }: RouteGroup, { change }: StateDifference): boolean {
-  return restored.evidence?.holdsKey.includes(change.place) ?? true;
+function holdsKey({ facts }: RouteGroup, { change }: StateDifference): boolean {
+  return facts.evidence?.holdsKey.includes(change.place) ?? true;
 }
 
 export function usualRows(group: RouteGroup, clean: RouteTrial, place: string): readonly StateChange[] {

@@ -61,7 +61,7 @@ function resultOf(
   return doubt(group, `${seen}. No second play could confirm that`);
 }
 
-function ofLevel({ restored }: RouteGroup, assessment: Assessment): TrialResult {
+function ofLevel({ facts }: RouteGroup, assessment: Assessment): TrialResult {
   if (!isWrong(assessment) && assessment.response?.rule === "key-in-field")
     return {
       state: "limit",
@@ -74,7 +74,7 @@ function ofLevel({ restored }: RouteGroup, assessment: Assessment): TrialResult 
     return OF_WHOLE_ROUTE.includes(rule) ? "the route" : siteOfDifference(difference);
   });
   const reason = `a question about ${[...new Set(sites)].join(", ") || "the response"} is open`;
-  return { state: restored.acceptsQuestions ? "limit" : "undecided", reason, isAsked: true };
+  return { state: facts.acceptsQuestions ? "limit" : "undecided", reason, isAsked: true };
 }
 
 function awaitedRecovery({ words, end }: RouteTrial): string {
@@ -84,8 +84,8 @@ function awaitedRecovery({ words, end }: RouteTrial): string {
 }
 
 /** An older history does not say whether a first play ended too early, so the cell only loses its tick. */
-function doubt({ restored }: RouteGroup, reason: string): TrialResult {
-  return { state: restored.gaps === undefined ? "limit" : "undecided", reason };
+function doubt({ facts }: RouteGroup, reason: string): TrialResult {
+  return { state: facts.gaps === undefined ? "limit" : "undecided", reason };
 }
 
 function overlap(first: Assessment, second: Assessment): boolean {

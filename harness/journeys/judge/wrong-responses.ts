@@ -57,7 +57,7 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
   const refusal = { told: "refusal-after-failure", expected: "a success for a retry" } as const;
   if (isRight && countOf(clean, group.name, ["success"]) > 0) {
     // That is how this route says "already done".
-    if (trial.end.responses.at(-1)?.status === group.restored.repeat?.status) return null;
+    if (trial.end.responses.at(-1)?.status === group.facts.repeat?.status) return null;
     const actual = "the work is done, but no retry is told so";
     return { ...refusal, kind: "refused-despite-effect", work: "equal", actual };
   }
@@ -71,8 +71,8 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
 
 /** A field counts if a plain repeat has it too: a replay may be shorter than the first response. */
 function otherResults({ group, trial }: Comparison): Finding | null {
-  const { name, restored } = group;
-  if (restored.onceBy[name] === undefined || restored.onceBy[name] === "event") return null;
+  const { name, facts } = group;
+  if (facts.onceBy[name] === undefined || facts.onceBy[name] === "event") return null;
   const idsIn = (all: readonly ReadResponse[] = []) =>
     all.flatMap(({ member, ids }) => (member === name && ids ? [ids] : []));
   const [first = {}, replay = {}] = idsIn(cleanOf(group, [name, name])?.end.responses);
@@ -99,7 +99,7 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
   const all = [...trial.end.responses, trial.end.repeat].map((one) => one?.amounts ?? {});
   const isSteady = (field: string): boolean => first[field] === twin[field];
   const field = Object.keys(first).find(
-    (one) => isSteady(one) && all.some((found) => one in found && found[one] !== first[one]),
+    (one) => isSteady(one) && all.some((other) => one in other && other[one] !== first[one]),
   );
   if (field === undefined) return null;
   return {
@@ -114,7 +114,7 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
 
 /** The route replays its other retries, so this refusal does not mean "already done". */
 function refusedAtLimit({ group, trial: { end } }: Comparison): Finding | null {
-  if (end.identity?.name !== RETRY_AT_LIMIT.name || group.restored.repeat?.effect === "refused") return null;
+  if (end.identity?.name !== RETRY_AT_LIMIT.name || group.facts.repeat?.effect === "refused") return null;
   const [first, retry] = end.responses;
   if (first?.reading !== "success" || retry?.reading !== "refusal" || retry.status === 429) return null;
   return {

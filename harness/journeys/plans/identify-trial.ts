@@ -17,15 +17,15 @@ const POINTS = {
   response: "the response to",
 };
 
-export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" | "requests">): TrialIdentity {
+export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "requests">): TrialIdentity {
   const { kind, start, steps } = plan;
   const [step, next] = steps;
   const sent = steps.flatMap(membersIn);
-  const routeOf = (member: string): string => (restored.requests?.[member] ?? olderMemberFacts(member)).route;
-  const partner = sent.map(routeOf).find((route) => route !== restored.route);
+  const routeOf = (member: string): string => (facts.requests?.[member] ?? olderMemberFacts(member)).route;
+  const partner = sent.map(routeOf).find((route) => route !== facts.route);
   if (hasNewKey({ kind, sent }) && new Set(sent).size < sent.length)
     return { family: "late-repeat", name: "a repeat after a request with another key" };
-  if (kind === "variation") return ofKeyUse(keyUseIn({ restored }, { kind, sent }), sent.at(-1) ?? "", restored.route);
+  if (kind === "variation") return ofKeyUse(keyUseIn({ facts }, { kind, sent }), sent.at(-1) ?? "", facts.route);
   if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
   if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
@@ -48,8 +48,8 @@ export function identityOf(plan: TrialPlan, restored: Pick<RouteFacts, "route" |
       ...nthOf(step.at),
     };
   if (hasSecondCredential({ sent })) return { family: "late-repeat", name: "a repeat with a second credential" };
-  if (kind === "order") return { family: "order", name: `coming after ${partner ?? restored.route}` };
-  if (kind === "early") return { family: "order", name: `an early ${partner ?? restored.route}` };
+  if (kind === "order") return { family: "order", name: `coming after ${partner ?? facts.route}` };
+  if (kind === "early") return { family: "order", name: `an early ${partner ?? facts.route}` };
   if (plan.isRetryAtLimit) return RETRY_AT_LIMIT;
   if (isRaceForLimit(plan))
     return { family: "limit", name: kind === "repeat" ? "a request beyond the limit" : "a race for the last place" };

@@ -33,7 +33,7 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
     name,
     kind: "journey",
     members: [...requests.keys()],
-    restored: {
+    facts: {
       ...facts,
       onceBy: Object.fromEntries(onceBy),
       requests: { ...facts.requests, ...Object.fromEntries(members) },

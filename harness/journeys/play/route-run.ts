@@ -68,7 +68,7 @@ export class RouteRun {
   takeOver(earlier: RouteRun): void {
     const record = earlier.record();
     this.trials = [...trialsApart(record)];
-    this.facts.requests = { ...record.restored.requests };
+    this.facts.requests = { ...record.facts.requests };
     this.gaps.push(...earlier.gaps);
     if (earlier.facts.keyLife) this.facts.keyLife = earlier.facts.keyLife;
     for (const text of earlier.omitted) this.omitted.add(text);

@@ -8,7 +8,7 @@ import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { TrialKind } from "../../model/run/related.ts";
-import { isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
+import { hasRoutes, isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
 import { entryOf } from "../../report/failures/keyless-symptom.ts";
@@ -44,7 +44,7 @@ const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
 
 /** Undefined: the violation is not that of a journey. */
 export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
-  const entry = history.related?.some(isRouteGroup) ? entryOf(history, violation) : undefined;
+  const entry = hasRoutes(history) ? entryOf(history, violation) : undefined;
   if (entry === undefined || !isRouteGroup(entry.group) || violation.harm === undefined) return undefined;
   const { group, use } = entry;
   const trial = entry.trial as ConfirmedTrial;
@@ -52,8 +52,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   if (assessment === undefined) return undefined;
   const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
   const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
-  const { route: name, formerRoute } = group.restored;
-  const sent = trial.sent.map((member) => group.restored.requests?.[member] ?? olderMemberFacts(member));
+  const { route: name, formerRoute } = group.facts;
+  const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
   const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name);
   const keyUse = keyUseIn(group, trial);
   const outcome = { group, trial, assessment, kind: violation.kind, worst: wrong[0], partner: partners[0], keyUse };

@@ -19,7 +19,7 @@ const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][numbe
 
 export function withKeyChecks(
   row: ReportedRoute,
-  { restored: { key, keyLife } }: RouteGroup,
+  { facts: { key, keyLife } }: RouteGroup,
   judgement: Judgement,
 ): ReportedRoute {
   if (key === undefined) return row;

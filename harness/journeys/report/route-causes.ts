@@ -6,6 +6,7 @@ import { lineText, type Source } from "../../core/source-line.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
+import { routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { TRIGGERS } from "../../report/failures/trigger.ts";
@@ -39,9 +40,7 @@ export function routeFailuresOf(
   violations: readonly ReportedViolation[];
   causes: Cause[];
 } {
-  const writers = history.scenarios.flatMap(({ related = [] }) =>
-    related.flatMap(({ restored }) => restored?.route ?? []),
-  );
+  const writers = routeGroupsIn(history.scenarios).map(({ facts }) => facts.route);
   const all = invariants.flatMap(({ invariant: { id }, violations }) =>
     violations.flatMap(({ scenario, violation }, index): Listed | [] => {
       const own = history.scenarios.find((one) => one.scenario.id === scenario);

@@ -63,7 +63,7 @@ export function problemOf(outcome: Outcome): string {
 }
 
 function ofUsedKey({ group, trial, keyUse }: Outcome): string {
-  const name = resourceNameOf(group.restored.route.split(" ")[1] ?? "");
+  const name = resourceNameOf(group.facts.route.split(" ")[1] ?? "");
   const thing = name === "operation" ? "result" : name;
   switch (keyUse?.by) {
     case "user":
@@ -135,16 +135,16 @@ function ofRow(outcome: Outcome, { change, side }: StateDifference): string {
 }
 
 /** Undefined: several requests may rightly take effect. */
-function askedOnce({ group: { name, restored }, assessment }: Outcome): string | undefined {
+function askedOnce({ group: { name, facts }, assessment }: Outcome): string | undefined {
   if (assessment.clean.sent.length > 1) return undefined;
-  if (restored.isScheduled) return "the work was due once, and ";
-  return restored.onceBy[name] === "event" ? "the event happened once, and " : "the user asked once, and ";
+  if (facts.isScheduled) return "the work was due once, and ";
+  return facts.onceBy[name] === "event" ? "the event happened once, and " : "the user asked once, and ";
 }
 
 function despiteSuccess(outcome: Outcome): string {
-  const { name, restored } = outcome.group;
+  const { name, facts } = outcome.group;
   if (!hasSuccess(outcome)) return "";
-  return restored.onceBy[name] === "event" ? "the event was acknowledged, but " : "the user got a success, but ";
+  return facts.onceBy[name] === "event" ? "the event was acknowledged, but " : "the user got a success, but ";
 }
 
 function isDoubled({ change, column, actual, expected, laterBy }: StateDifference & { side: "other" }): boolean {

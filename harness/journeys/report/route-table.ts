@@ -20,7 +20,7 @@ export function routeRows(judgement: Judgement, report: Report): readonly Report
   const groups = routeGroupsIn(judgement.history.scenarios);
   return [
     ...groups.map((group) => withKeyChecks(rowOf(group, groups, report), group, judgement)),
-    ...groups.flatMap(({ restored }) => restored.lostRoutes ?? []).map(lostRowOf),
+    ...groups.flatMap(({ facts }) => facts.lostRoutes ?? []).map(lostRowOf),
   ];
 }
 
@@ -56,7 +56,7 @@ function besideRival(cell: ScoreCell, route: string, { invariants }: Report): Sc
 }
 
 function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
-  const [{ route, snapshot }, repeat] = [group.restored, repeatOf(group.restored)];
+  const [{ route, snapshot }, repeat] = [group.facts, repeatOf(group.facts)];
   const cells = checkedCells(group, report).map((cell) => besideRival(asPartner(cell, route, all), route, report));
   return {
     route,
@@ -78,7 +78,7 @@ function resultOf(
   cells: readonly ScoreCell[],
   { invariants, verdict }: Report,
 ): Pick<ReportedRoute, "result" | "reason"> {
-  const { route, answer, notTested, repeat } = group.restored;
+  const { route, answer, notTested, repeat } = group.facts;
   const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
   const culpritOf = (one: FailedRoute) => failures.find((other) => other.name !== route && followsFromRace(one, other));
   const failure = worstOf(
@@ -91,7 +91,7 @@ function resultOf(
       ? { result: "fail", reason: failure.problem }
       : open(`${failure.problem}, which does not fail this run`);
   if (answer === "untested") return { result: "skip", reason: "not tested: the target file leaves it out" };
-  if (notTested !== undefined && group.restored.isUnfinished) return open(notTested);
+  if (notTested !== undefined && group.facts.isUnfinished) return open(notTested);
   if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
   const undecided = cells.find(({ state }) => state === "undecided")?.reason ?? group.obstacles[0];
   if (undecided) return open(undecided);
@@ -99,7 +99,7 @@ function resultOf(
   const rival = culprit ?? failures.find(({ partners }) => partners.includes(route));
   if (rival) return open(`it has a part in the failure of ${rival.name}`);
   if (cells.some(({ state }) => state === "fail")) return open("a trial has failed, which does not fail this run");
-  if (!isSafeRepeat(repeatOf(group.restored)?.effect)) return { result: "skip", ...(answer && { reason: answer }) };
+  if (!isSafeRepeat(repeatOf(group.facts)?.effect)) return { result: "skip", ...(answer && { reason: answer }) };
   if (!isProved(group)) return { result: "skip", reason: "not proved: no planted defect would fail it" };
   if (cells.every(({ state }) => state !== "pass"))
     return { result: "skip", reason: `not proved: ${cells[0]?.reason}` };

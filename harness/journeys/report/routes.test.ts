@@ -186,7 +186,7 @@ test.each([
 ])("an update where %s that changes no row gives the repair %s", (condition, repair) => {
   const [read, update] = ["select * from payments", `update payments set status = ? where ${condition}`];
   const paid = [set("status", "open", "paid", "payments"), row("orders")];
-  const changes = { once: paid, found: [...paid, row("orders")] };
+  const changes = { once: paid, actual: [...paid, row("orders")] };
   const statements = [
     [0, read],
     [1, read],

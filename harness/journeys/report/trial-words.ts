@@ -15,7 +15,7 @@ const OF_FORMS: Readonly<Record<FaultForm, (point: string) => string>> = {
 };
 
 export function triggerInWords({ group, trial, keyUse }: Outcome): string {
-  const { route, evidence } = group.restored;
+  const { route, evidence } = group.facts;
   if (keyUse?.by === "user") return `another user sends the same key to ${route}`;
   const [step, ...others] = trial.plan?.steps ?? [];
   // A plan may add words of its own, such as those for two retries at once.

@@ -12,7 +12,7 @@ import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 const PLAIN = { color: false, callerHeaders: {} };
 const RACE = { trial: { kind: "interleaving" } } as const;
 const call = (place: string, cells = {}): StateChange => ({ place, kind: "call", cells });
-const twice = (...once: StateChange[]) => ({ once, found: [...once, ...once.map((one) => ({ ...one }))] });
+const twice = (...once: StateChange[]) => ({ once, actual: [...once, ...once.map((one) => ({ ...one }))] });
 const at = (line: number, file = "app.js") => ({ source: [{ file, line }] });
 const otherUse = (route: string, words: string) => ({
   kind: "variation" as const,
@@ -25,7 +25,7 @@ const MAIL = { route: "POST /invites", changes: twice(call("POST /mails at mail"
 const BALANCE = {
   route: "POST /topups",
   ...RACE,
-  changes: { once: [set("balance", "0", "30")], found: [set("balance", "0", "60")] },
+  changes: { once: [set("balance", "0", "30")], actual: [set("balance", "0", "60")] },
 };
 const CHARGE = {
   route: "POST /pay",
@@ -37,7 +37,7 @@ const UNDONE = {
   route: "POST /events",
   changes: {
     once: [set("status", "open", "paid", "gifts"), row("receipts")],
-    found: [row("receipts"), row("receipts"), set("status", "open", "flagged", "gifts")],
+    actual: [row("receipts"), row("receipts"), set("status", "open", "flagged", "gifts")],
   },
 };
 
@@ -93,7 +93,7 @@ const lostUpdate = (route: string, readLine: number, writeLine: number): RouteSk
     changes: {
       once: [set("balance", "0", "30")],
       twice: [set("balance", "0", "60")],
-      found: [set("balance", "0", "30")],
+      actual: [set("balance", "0", "30")],
     },
     statements: [
       [0, read, at(readLine)],

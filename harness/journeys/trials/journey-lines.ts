@@ -36,7 +36,7 @@ export function withQuestionedLines(group: RouteGroup, run: RouteRun): RouteGrou
   const sent = PlayLines.of(run.plays.tools.stage)?.sentIn(markerOf(run)) ?? [];
   const change = sent.length > 0 ? run.judge.questionedChange(group) : undefined;
   const source = change ? sharedSource(causesOf(change, sent)) : [];
-  return source.length > 0 ? { ...group, restored: { ...group.restored, source } } : group;
+  return source.length > 0 ? { ...group, facts: { ...group.facts, source } } : group;
 }
 
 function markerOf({ name }: RouteRun): string {

@@ -79,7 +79,7 @@ async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Pr
 
 /** The statement that has stored the first key stores nothing for the new one, and the request ends with a server error. */
 function hasLostClaim({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
-  const { keyRecords = [] } = run.record().restored.evidence ?? {};
+  const { keyRecords = [] } = run.record().facts.evidence ?? {};
   const claim = points.find(({ at }) => at.kind === "write" && keyRecords.includes(at.place))?.at.statement?.name;
   const isFruitless =
     claim !== undefined && points.some(({ at }) => at.kind === "read" && at.statement?.name === claim);
@@ -88,7 +88,7 @@ function hasLostClaim({ run }: JourneyRoute, { points, trial }: CleanPlay): bool
 
 async function usesKeys(route: JourneyRoute): Promise<boolean> {
   const { request, run } = route;
-  if (run.record().restored.evidence?.holdsKey.length) return true;
+  if (run.record().facts.evidence?.holdsKey.length) return true;
   return (await effectAlone(route, withKey(request, "with an empty key", ""))) === "refused";
 }
 

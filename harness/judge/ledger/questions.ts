@@ -120,7 +120,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
   const names = warnings.flatMap(({ name, isAboutProvider }) => (isAboutProvider || routes.includes(name) ? [] : name));
-  const isRoute = (name: string): boolean => groups.some(({ restored }) => restored.route === name);
+  const isRoute = (name: string): boolean => groups.some(({ facts }) => facts.route === name);
   const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one))];
   const steps = places.every((place) => routeAt(place).dependency !== "") ? "calls" : "writes";
   const ofTables = [
@@ -129,7 +129,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   ].flatMap((text) => (text ? `${text}: answer each question with one of its lines` : []));
   if (run?.undecided === undefined) {
     // Otherwise the name of a table could turn a failure of a journey into exit code 0.
-    const isAsked = groups.some(({ restored }) => !restored.acceptsQuestions);
+    const isAsked = groups.some(({ facts }) => !facts.acceptsQuestions);
     return [...ofRoutes, ...(isAsked ? ofTables : []), ...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
   }
   const hasQuery = run.books.effects || run.books.totals;

@@ -4,6 +4,7 @@ import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
+import { isRouteGroup } from "../../model/run/route-group.ts";
 import { isFile, rowWordsOf } from "../../model/run/writes.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { extended } from "../extended.ts";
@@ -20,7 +21,7 @@ const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "
 export function groupPlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
     related.flatMap((group) => {
-      if (group.restored) return [];
+      if (isRouteGroup(group)) return [];
       const sites = evidenceOf(group).flatMap((evidence) => evidence.changed.map((measure) => ({ evidence, measure })));
       const places = sites.flatMap(({ evidence, measure }): Place | [] => {
         const unit = unitOf(evidence, measure);

@@ -22,7 +22,7 @@ export function groupOf(step: WritingStep, sites: ReadonlyMap<string, Site>, rul
     name,
     kind: "journey",
     members: [name],
-    restored: { ...evidence.facts, repeat: { effect, status } },
+    facts: { ...evidence.facts, repeat: { effect, status } },
     trials: [trialOf([name], once), trialOf([name, name], [...once, ...again])],
     rules,
     measures: {},

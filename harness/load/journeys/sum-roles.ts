@@ -102,7 +102,7 @@ export class SumRoles {
 
 function whyNoEffect(site: Site, one: Write): string | undefined {
   const { group, write } = one;
-  const { varying } = group.restored;
+  const { varying } = group.facts;
   if (site.kind === "amount" && !addsUp(site, one)) return "no amounts";
   if (isCounted(group, write)) return undefined;
   if ([site.place, site.name].some((name) => varying[name] === "write")) return "changed without a request";
@@ -117,7 +117,7 @@ function failsTwice({ group, write }: Write): boolean {
 
 /** Another number of a new row may be a time or a position, and the row itself is counted. */
 function addsUp({ name, column = "" }: Site, { group, write }: Write): boolean {
-  const { varying, evidence } = group.restored;
+  const { varying, evidence } = group.facts;
   if (evidence?.numbers[name]?.type === "id") return false;
   if (isNamedAsQuantity(column) && isNamedAsAmount(column)) return true;
   if (write.side !== "other") return !(name in varying) && isKnownQuantity(group, name);

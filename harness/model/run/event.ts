@@ -18,7 +18,7 @@ import type { RuleReading } from "./owner-rules.ts";
 import type { PlainEvent, TemplateEvent } from "./plain-attempt.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
-import type { RelatedGroup } from "./related.ts";
+import type { StoredGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
@@ -280,7 +280,7 @@ export type Event =
   | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
   | { readonly type: "setup"; readonly at: Micros; readonly scenario: string; readonly setup: LoadSetup }
   | { readonly type: "follow-up"; readonly at: Micros; readonly scenario: string; readonly sent: SentFollowUp }
-  | { readonly type: "related"; readonly at: Micros; readonly scenario: string; readonly group: RelatedGroup }
+  | { readonly type: "related"; readonly at: Micros; readonly scenario: string; readonly group: StoredGroup }
   | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
   | {
       readonly type: "unraced";

@@ -15,17 +15,17 @@ export type KeyUse =
 
 /** Undefined: the trial tries no other use of a key. */
 export function keyUseIn(
-  { restored }: { readonly restored: Pick<RouteFacts, "route" | "requests"> },
+  { facts }: { readonly facts: Pick<RouteFacts, "route" | "requests"> },
   { kind, sent }: Pick<RelatedTrial, "kind" | "sent">,
 ): KeyUse | undefined {
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
   if (kind !== "variation" || member === undefined || member.endsWith(NEW_KEY)) return undefined;
-  const { otherField: field } = restored.requests?.[member] ?? olderMemberFacts(member);
+  const { otherField: field } = facts.requests?.[member] ?? olderMemberFacts(member);
   if (field !== undefined) return { by: "payload", field };
   const [, owner] = member.split(" with the key of ");
   if (owner === undefined) return { by: "user" };
   const { route } = olderMemberFacts(owner);
-  if (route !== restored.route) return { by: "route", route };
+  if (route !== facts.route) return { by: "route", route };
   return { by: route.includes("/:id") ? "object" : "user" };
 }
 

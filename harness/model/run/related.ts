@@ -165,8 +165,14 @@ export interface RelatedGroup {
   readonly hasBackgroundWork?: boolean;
   /** `fuzz` has run it. */
   readonly hasRandomTrials?: true;
-  /** Only if its trials began at a checkpoint. Then `measures` is empty, and one sequence must explain the whole state. */
+}
+
+/** A group as the history file has it. stored-route.ts converts the routes of journeys from and to this form. */
+export interface StoredGroup extends RelatedGroup {
+  /** Present only for a route of a journey. */
   readonly restored?: RouteFacts;
+  /** Makes the compiler refuse a route that was not converted. */
+  readonly facts?: never;
 }
 
 /** The longest clean trial of a story shows its declared order. */

@@ -1,6 +1,6 @@
 /**
- * One route of a journey with its trials. The history stores it in the format of a group of related messages: it is an
- * entry of `related`, and only it has the key `restored`.
+ * One route of a journey with its trials. The type extends a group of related messages, so that the shared judge and the
+ * reports can read the trials of both. The `measures` of a route are empty, because its trials compare the whole state.
  */
 import type { History } from "./history.ts";
 import type { RelatedGroup, RelatedTrial } from "./related.ts";
@@ -11,14 +11,23 @@ export interface RouteTrial extends RelatedTrial {
 }
 
 export interface RouteGroup extends RelatedGroup {
-  readonly restored: RouteFacts;
+  readonly facts: RouteFacts;
   readonly trials: readonly RouteTrial[];
 }
 
 export function isRouteGroup(group: RelatedGroup): group is RouteGroup {
-  return group.restored !== undefined;
+  return "facts" in group;
 }
 
 export function routeGroupsIn(scenarios: readonly Pick<History, "related">[]): readonly RouteGroup[] {
   return scenarios.flatMap(({ related = [] }) => related.filter(isRouteGroup));
+}
+
+export function hasRoutes({ related = [] }: Pick<History, "related">): boolean {
+  return related.some(isRouteGroup);
+}
+
+/** The fields of `history` that change when `replacement` takes the place of `route`. */
+export function replacingRoute(history: History, route: RouteGroup, replacement: RouteGroup): Pick<History, "related"> {
+  return { related: (history.related ?? []).map((one) => (one === route ? replacement : one)) };
 }

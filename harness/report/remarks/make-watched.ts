@@ -18,7 +18,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
-  const missed = new Set(groups.filter(isRouteGroup).flatMap(({ restored }) => restored.missedTrials ?? []));
+  const missed = new Set(groups.filter(isRouteGroup).flatMap(({ facts }) => facts.missedTrials ?? []));
   const warnings = [
     ...ofTables,
     ...calls.warnings,

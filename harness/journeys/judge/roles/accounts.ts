@@ -10,7 +10,7 @@ const OF_SESSION = [401, 403, 419];
 
 /** It makes the first account, and refuses every later request. */
 export function isInstaller({ group }: Comparison): boolean {
-  const { route, repeat } = group.restored;
+  const { route, repeat } = group.facts;
   return INSTALLER.test(route) && repeat?.effect !== "runs-again" && makesAccount(group);
 }
 
@@ -18,7 +18,7 @@ export function isInstaller({ group }: Comparison): boolean {
 export function hasCopiedSession({ group, trial, clean }: Comparison): boolean {
   const isRefused = clean.end.responses.some(({ status }) => OF_SESSION.includes(status));
   const isCopy = trial.kind === "interleaving" && new Set(trial.sent).size > 1;
-  return group.restored.evidence === undefined && isCopy && isRefused && makesAccount(group);
+  return group.facts.evidence === undefined && isCopy && isRefused && makesAccount(group);
 }
 
 function makesAccount(group: RouteGroup): boolean {

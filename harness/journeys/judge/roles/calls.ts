@@ -30,7 +30,7 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
   if (!isBeside || isSentOn) return undefined;
   if (NOTICE.test(route)) return "the call may only report to a log";
   // A verification may send the whole event back.
-  const mayBeCheck = !hasAmount || group.restored.onceBy[group.name] === "event";
+  const mayBeCheck = !hasAmount || group.facts.onceBy[group.name] === "event";
   const isOfRepeat = writesOfRepeat(group).some((one) => one.change.place === change.place);
   return mayBeCheck && isOfRepeat && firstCallsOf(group).includes(change.place)
     ? "the call comes before the request reads its data, so it may be a verification"
@@ -64,7 +64,7 @@ function recipientOf({ cells }: StateChange): string {
 
 /** An older history shows them only in a trace. */
 function firstCallsOf(group: RouteGroup): readonly string[] {
-  if (group.restored.firstCalls) return group.restored.firstCalls;
+  if (group.facts.firstCalls) return group.facts.firstCalls;
   const traces = group.trials.flatMap(({ sent, trace }: ConfirmedTrial) => (sent[0] === group.name && trace) || []);
   const steps = (traces[0]?.steps ?? []).map((step) => {
     if (step.type === "call") return { call: siteOf(step) };

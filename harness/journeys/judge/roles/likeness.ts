@@ -52,7 +52,7 @@ export function looksLikeLog(group: RouteGroup, write: StateDifference): boolean
 
 /** The service keeps a repeat from writing there, and the request writes only records beside it. */
 export function isOnlyEffect(group: RouteGroup, { change, column }: StateDifference): boolean {
-  const { wasSafe } = group.restored;
+  const { wasSafe } = group.facts;
   const isWritten = writesOnce(group).some(({ place }) => place === change.place);
   const isRepeated = isOfEachTry(group, change.place) && wasSafe === undefined;
   const isWhole = column === undefined || isNamedAsRecord(change.place);
@@ -63,7 +63,7 @@ export function isOnlyEffect(group: RouteGroup, { change, column }: StateDiffere
 
 /** A repeat does not run again. A login that replaces its session has no guard, although its repeat ends in the same state. */
 function guardsRepeat(group: RouteGroup): boolean {
-  const { effect = "runs-again" } = group.restored.repeat ?? {};
+  const { effect = "runs-again" } = group.facts.repeat ?? {};
   return effect !== "runs-again" && writesOnce(group).every(({ kind }) => kind !== "delete");
 }
 
@@ -89,7 +89,7 @@ function isCountOfVisits(group: RouteGroup, difference: StateDifference): boolea
 
 function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): boolean {
   const { change, column } = difference;
-  const { onceBy, isPage, ofEachRequest = [], wasSafe, varying } = group.restored;
+  const { onceBy, isPage, ofEachRequest = [], wasSafe, varying } = group.facts;
   const changes = writesOnce(group);
   const isKeyless = !(group.name in onceBy);
   // A page fills caches and counts its views. One that makes a call or changes a state is a request like any other.
@@ -125,14 +125,14 @@ function likeFlaggedRepeat(difference: StateDifference, { group, differences }: 
         first.place === place &&
         Object.keys(cells).some((one) => FLAG.test(one) && cells[one] === "true" && first.cells[one] === "false"),
     );
-  if (!isExtraRow(difference) || group.restored.onceBy[group.name] !== "event") return undefined;
+  if (!isExtraRow(difference) || group.facts.onceBy[group.name] !== "event") return undefined;
   const isLink = isOfEachTry(group, change.place) && Object.keys(change.cells).every((one) => /(^|_)id$/.test(one));
   const rows = isLink ? differences.flatMap((one) => (one.side === "extra" ? one.change : [])) : [change];
   return rows.some(isFlagged) ? "the service stores the repeat, and flags it" : undefined;
 }
 
 function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clean }: Comparison): string | undefined {
-  const { isScheduled, repeat, varying } = group.restored;
+  const { isScheduled, repeat, varying } = group.facts;
   // The log of a scheduled run counts what the run did.
   const isOfEachRun = isScheduled && isOfEachTry(group, change.place);
   if (side !== "extra") return isOfEachRun ? "each run writes it" : undefined;
@@ -148,7 +148,7 @@ function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clea
 /** A fault has removed or left a row on which nothing depends, and the request has done its other work. */
 function likeBestEffort(difference: StateDifference, { group, trial, clean }: Comparison): string | undefined {
   const { change, side } = difference;
-  const { onceBy, unread, varying, repeat } = group.restored;
+  const { onceBy, unread, varying, repeat } = group.facts;
   const isOtherText = side === "other" && [difference.actual, difference.expected].every((one) => one?.startsWith("["));
   const isOfNewRow = change.kind === "insert" && (side !== "other" || isOtherText);
   // A log describes the work in a document, with its amounts.

@@ -20,7 +20,7 @@ export function hasClearQuantity(group: RouteGroup, difference: StateDifference)
 
 /** An unclear number counts too, unless it is named as an id or a code. An older history has no schema to clear it. */
 export function mayHaveQuantity(group: RouteGroup, difference: StateDifference): boolean {
-  const isOlder = group.restored.evidence === undefined;
+  const isOlder = group.facts.evidence === undefined;
   const staysUnclear = (column: string): boolean => !isOlder && !isNamedAsCode(column);
   return numbersIn(group, difference).some(
     ({ sense, column, isRequested }) => sense === "quantity" || isRequested || staysUnclear(column),
@@ -60,20 +60,20 @@ export function amountOfCall({ cells }: StateChange): string | undefined {
 }
 
 /** Its two values are numbers, and the schema does not call them ids. */
-export function isOtherNumber({ restored }: RouteGroup, difference: StateDifference): boolean {
+export function isOtherNumber({ facts }: RouteGroup, difference: StateDifference): boolean {
   if (difference.side !== "other" || !isNumeric(difference.actual) || !isNumeric(difference.expected)) return false;
-  return restored.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
+  return facts.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
 }
 
 /** The schema or the request says that this column holds a quantity, whatever its value is. */
-export function isKnownQuantity({ restored }: RouteGroup, site: string): boolean {
-  const { type, fields = [] } = restored.evidence?.numbers[site] ?? {};
+export function isKnownQuantity({ facts }: RouteGroup, site: string): boolean {
+  const { type, fields = [] } = facts.evidence?.numbers[site] ?? {};
   return type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
 }
 
 /** What one cell is, by itself. */
 function senseOfCell(group: RouteGroup, change: StateChange, column: string, value: string | null): Sense {
-  const { evidence, varying } = group.restored;
+  const { evidence, varying } = group.facts;
   const site = `${change.place}.${column}`;
   const { type, isKnownId, fields = [] } = evidence?.numbers[site] ?? {};
   if (value === null || type === "id") return "none";
@@ -119,13 +119,13 @@ function numbersOfRow(group: RouteGroup, change: StateChange) {
 
 function numberOf(group: RouteGroup, change: StateChange, column: string, value: string | null) {
   const sense = senseOfCell(group, change, column, value);
-  const { fields = [] } = group.restored.evidence?.numbers[`${change.place}.${column}`] ?? {};
+  const { fields = [] } = group.facts.evidence?.numbers[`${change.place}.${column}`] ?? {};
   return sense === "none" ? [] : [{ sense, column, isRequested: fields.some(isNamedAsQuantity) }];
 }
 
 /** A deleted row has no cells in the history, so the new rows of its table stand for it. */
 function numbersOfTable(group: RouteGroup, place: string) {
-  return Object.keys(group.restored.evidence?.numbers ?? {})
+  return Object.keys(group.facts.evidence?.numbers ?? {})
     .filter((site) => site.startsWith(`${place}.`) && !site.includes("/", place.length) && isKnownQuantity(group, site))
     .map((column) => ({ sense: "quantity", column, isRequested: true }) as const);
 }

@@ -44,7 +44,7 @@ function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "
 
 function ranksOf(group: RouteGroup, difference: StateDifference): readonly number[] {
   const { change, column = "" } = difference;
-  const { route, evidence } = group.restored;
+  const { route, evidence } = group.facts;
   const size = difference.side === "other" ? Math.abs(Number(difference.actual) - Number(difference.expected)) : 0;
   return [
     DAMAGES.indexOf(damageOf(group, difference)),

@@ -21,23 +21,23 @@ export interface Role {
 /** Undefined: it is an effect. `isOnce`: a request that promises "once" takes part. */
 export function roleOf(group: RouteGroup, write: StateDifference, isOnce = promisesOnce(group)): Role | undefined {
   if (write.change.kind === "call") return undefined;
-  const source = group.restored.evidence ? "experiment" : "name";
+  const source = group.facts.evidence ? "experiment" : "name";
   if (isKeyRecord(group, write)) return { kind: "keys", source };
   if (isCache(group, write)) return { kind: "cache", source };
   if (isRequestLog(group, write)) return { kind: "request-log", source: "experiment" };
   if (isOnce || mayHaveQuantity(group, write)) return undefined;
-  const logs = group.restored.snapshot?.logs;
+  const logs = group.facts.snapshot?.logs;
   if (logs === undefined) return looksLikeLog(group, write) ? { kind: "log", source: "name" } : undefined;
   return isListedIn(logs, write) && !isOnlyEffect(group, write) ? { kind: "log", source: "snapshot" } : undefined;
 }
 
-export function promisesOnce({ name, restored }: RouteGroup): boolean {
-  return name in restored.onceBy;
+export function promisesOnce({ name, facts }: RouteGroup): boolean {
+  return name in facts.onceBy;
 }
 
 /** The role covers only the column of this write, and not its whole table. */
-export function isColumnRole({ restored }: RouteGroup, write: StateDifference, { kind }: Role): boolean {
-  const tables = kind === "request-log" ? restored.ofEachRequest : restored.snapshot?.logs;
+export function isColumnRole({ facts }: RouteGroup, write: StateDifference, { kind }: Role): boolean {
+  const tables = kind === "request-log" ? facts.ofEachRequest : facts.snapshot?.logs;
   if (kind === "keys" || kind === "cache" || isListed(tables ?? [], { table: write.change.place })) return false;
   return tables !== undefined || !isNamedAsRecord(write.change.place);
 }
@@ -56,20 +56,20 @@ export function isCounted({ rules }: RouteGroup, write: StateDifference): boolea
 }
 
 /** Its rows belong to one request or one job, so a small number there counts their tries. */
-export function countsTries({ restored: { evidence } }: RouteGroup, { change, column = "" }: StateDifference) {
+export function countsTries({ facts: { evidence } }: RouteGroup, { change, column = "" }: StateDifference) {
   if (evidence === undefined) return isBookkeeping(column) ? "job" : undefined;
   if (evidence.polled.includes(change.place)) return "job";
   return evidence.holdsKey.includes(change.place) ? "request" : undefined;
 }
 
 /** The table shows only that a request has come. */
-export function isInbox({ restored: { evidence } }: RouteGroup, place: string): boolean {
+export function isInbox({ facts: { evidence } }: RouteGroup, place: string): boolean {
   return isNamedAsRecord(place) || (evidence?.holdsKey.includes(place) ?? false);
 }
 
 function isKeyRecord(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
-  const { evidence } = group.restored;
+  const { evidence } = group.facts;
   if (!(evidence ? evidence.keyRecords.includes(place) : senseOfTable(place) === "keys")) return false;
   // Its stored response has the amounts of other tables.
   const cells = Object.fromEntries(Object.entries(write.change.cells).filter(([column]) => !column.includes("/")));
@@ -79,7 +79,7 @@ function isKeyRecord(group: RouteGroup, write: StateDifference): boolean {
 
 function isCache(group: RouteGroup, write: StateDifference): boolean {
   const { place, expires } = write.change;
-  const { evidence, route } = group.restored;
+  const { evidence, route } = group.facts;
   if (!(evidence ? evidence.caches.includes(place) : expires && !mayHaveQuantity(group, write))) return false;
   // A request that makes its row only if it is missing passes the experiment too.
   if (!expires) return !promisesOnce(group) && !mayHaveQuantity(group, write);
@@ -88,7 +88,7 @@ function isCache(group: RouteGroup, write: StateDifference): boolean {
 
 function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
-  const { ofEachRequest = [], route } = group.restored;
+  const { ofEachRequest = [], route } = group.facts;
   if (senseOfTable(place) === "effect") return false;
   const isCounter = write.column !== undefined && ofEachRequest.includes(siteOfDifference(write));
   // A count of calls begins as a new key of Redis.
@@ -98,7 +98,7 @@ function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
 
 /** Another write shows what the request did. */
 function hasOtherEffect(group: RouteGroup, besides: string): boolean {
-  const { ofEachRequest = [], evidence } = group.restored;
+  const { ofEachRequest = [], evidence } = group.facts;
   const records = [besides, ...ofEachRequest, ...(evidence?.keyRecords ?? [])];
   return writesOnce(group).some(({ place, expires }) => !expires && !records.includes(place));
 }

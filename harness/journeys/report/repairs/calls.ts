@@ -14,7 +14,7 @@ export function unstableProviderKey({ deeds, wrong, group }: Seen): Repair | und
       .slice(at + 1)
       .flatMap((other) => (expected === 1 || hasSameValues(one, other) ? { one: one.step, other: other.step } : [])),
   );
-  if (pair === undefined || pair.one.hasIgnoredKey || place in group.restored.faultMay) return undefined;
+  if (pair === undefined || pair.one.hasIgnoredKey || place in group.facts.faultMay) return undefined;
   const [key, otherKey] = [pair.one, pair.other].map((one) => one.key ?? one.undeclaredKey);
   if (key !== undefined && key === otherKey) return undefined;
   return {
@@ -29,14 +29,14 @@ export function unstableProviderKey({ deeds, wrong, group }: Seen): Repair | und
 /** The service leaves a duplicate to its provider, and all of its own rows are right. */
 export function racingProviderKeys(seen: Seen): Repair | undefined {
   const { group, wrong } = seen;
-  const isOwn = group.name in group.restored.onceBy && new Set(seen.trial.sent).size === 1 && !seen.trial.end.isInJob;
+  const isOwn = group.name in group.facts.onceBy && new Set(seen.trial.sent).size === 1 && !seen.trial.end.isInJob;
   const advice = isOwn && wrong.every(({ change }) => change.kind === "call") ? unstableProviderKey(seen) : undefined;
   return advice?.about?.type === "call" && advice.about.key ? advice : undefined;
 }
 
 export function unscopedProviderKey({ violation, deeds, group }: Seen): Repair | undefined {
   if (violation.kind !== "shared-provider-key") return undefined;
-  const parts = group.name in group.restored.onceBy ? "the user and the key" : "the id of the object and the action";
+  const parts = group.name in group.facts.onceBy ? "the user and the key" : "the id of the object and the action";
   return {
     id: "provider-key-per-operation",
     about: deeds.findLast(isCall)?.step,
@@ -49,7 +49,7 @@ export function unscopedProviderKey({ violation, deeds, group }: Seen): Repair |
 /** No key helps at a provider that ignores it. */
 export function blindRetry({ deeds, wrong, group }: Seen): Repair | undefined {
   const place = wrong.find(({ change, side }) => change.kind === "call" && side === "extra")?.change.place ?? "";
-  const { keylessCalls = {}, faultMay } = group.restored;
+  const { keylessCalls = {}, faultMay } = group.facts;
   const calls = deeds.filter(isCall);
   const [first, second] = calls.filter((one) => isLasting(one) && isAt(one, [place]));
   if (!(place in keylessCalls && place in faultMay) || first === undefined || second === undefined) return undefined;

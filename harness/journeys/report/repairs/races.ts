@@ -129,7 +129,7 @@ function ofJob({ statements, group, trial }: Seen, { read }: StaleCheck): Words 
     const claimsItem = one.step.text.includes("skip locked") || (one.step.isBackground && isChange(one));
     return claimsItem && isSameActor(one, read) && one.step.at < read.step.at;
   });
-  const isRun = group.restored.isScheduled || (read.step.isBackground && trial.end.isInJob);
+  const isRun = group.facts.isScheduled || (read.step.isBackground && trial.end.isInJob);
   const hasFoundRows = isSql(read) && rowsOf(read.step);
   if (!hasFoundRows || hasItem || !isRun) return undefined;
   return {

@@ -44,7 +44,7 @@ describe("a race", () => {
       ["select count(*) from orders"],
     ] as const;
     const writes = ["update visits set at = ?", INSERT, "update wallets set balance = ?"];
-    expect(advised({ ...route, changes: { once, twice, found: once } }, ...raced(reads, writes))).toBe(
+    expect(advised({ ...route, changes: { once, twice, actual: once } }, ...raced(reads, writes))).toBe(
       "do not write back a value that may be stale @ select * from wallets",
     );
   });
@@ -91,7 +91,7 @@ describe("a race", () => {
   });
 
   test("a read on another connection is blamed for missing the write of its own request", () => {
-    const changes = { once: [set("status", "paid", "partial", "invoices")], found: [] };
+    const changes = { once: [set("status", "paid", "partial", "invoices")], actual: [] };
     const steps = (read: object): StatementSketch[] => [
       [0, "insert into refunds values (?)", { transaction: 90, staysOpen: true }],
       [0, "select sum(amount) from refunds", read],
@@ -144,7 +144,7 @@ describe("a repeat", () => {
   ])("an insert into %s %j that changes no row gets: %s", (table, cells, start) => {
     const changes = {
       once: [row(table, cells), set("balance", "0", "30")],
-      found: [row(table, cells), set("balance", "0", "60")],
+      actual: [row(table, cells), set("balance", "0", "60")],
     };
     const [insert, update] = [
       `insert into ${table} values (?) on conflict do nothing`,
@@ -162,7 +162,10 @@ describe("a repeat", () => {
 
   test("a repeat that is recognised must not change the state", () => {
     const [lookup, update] = ["select * from receipts", "update gifts set status = ?"];
-    const changes = { once: [set("status", "open", "paid", "gifts")], found: [set("status", "open", "held", "gifts")] };
+    const changes = {
+      once: [set("status", "open", "paid", "gifts")],
+      actual: [set("status", "open", "held", "gifts")],
+    };
     expect(advised({ changes }, [0, lookup, NONE], [0, update], [1, lookup], [1, update])).toBe(
       `let a repeat leave the state as it is @ ${update}`,
     );
@@ -280,7 +283,7 @@ describe("a fault", () => {
   });
 
   test("a write that a second database lacks must be repeated", () => {
-    const changes = { once: [row("grants"), row("orders", { amount: "50" })], found: [row("grants")] };
+    const changes = { once: [row("grants"), row("orders", { amount: "50" })], actual: [row("grants")] };
     const steps: StatementSketch[] = [
       [0, "insert into grants values (?)"],
       [0, INSERT, { ...FAILS, connection: 9 }],
@@ -293,7 +296,7 @@ describe("a fault", () => {
   });
 
   test("a swallowed error is named", () => {
-    const changes = { once: [row("boards"), row("orders", { amount: "50" })], found: [row("boards")] };
+    const changes = { once: [row("boards"), row("orders", { amount: "50" })], actual: [row("boards")] };
     expect(advised({ trial: FAULT, changes }, [0, "insert into boards values (?)"], [0, INSERT, FAILS])).toBe(
       `do not respond with a success after a failed write @ ${INSERT}`,
     );

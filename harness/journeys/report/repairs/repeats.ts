@@ -84,7 +84,7 @@ export function unrecordedRequest({ group, trial, violation, first, last }: Seen
   const isAccepted = trial.end.responses.every(({ reading }) => reading === "success");
   const hasRunTwice = violation.harm === "twice" && trial.sent.length >= 2 && isAccepted;
   if (!again || !hasRunTwice || last.some(isLookup)) return undefined;
-  const onceBy = group.restored.onceBy[group.name];
+  const onceBy = group.facts.onceBy[group.name];
   const id =
     onceBy === "event" ? "the id of the event" : onceBy === "header" || onceBy === "field" ? "the key" : undefined;
   return (
@@ -102,7 +102,7 @@ export function unrecordedRequest({ group, trial, violation, first, last }: Seen
 export function unguardedRepeat({ group, first, last, effects, violation }: Seen): Repair | undefined {
   const isOfLast = (one: Deed): boolean => last.some((own) => isSameActor(own, one));
   const again = effects.find(isOfLast);
-  const onceBy = group.restored.onceBy[group.name];
+  const onceBy = group.facts.onceBy[group.name];
   const hasKey = onceBy !== undefined && onceBy !== "owner";
   if (again === undefined || violation.harm !== "twice" || hasKey) return undefined;
   const setsState = (one: Statement): boolean =>

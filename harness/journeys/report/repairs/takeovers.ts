@@ -5,7 +5,7 @@ import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 
 /** Another payload continues the work that the first request has begun. */
 export function takeoverByOtherPayload(seen: Seen): Repair | undefined {
-  const { requests = {} } = seen.group.restored;
+  const { requests = {} } = seen.group.facts;
   const takeover = takeoversIn(seen).find(({ makers }) =>
     makers.some(({ attempt }) => requests[attempt.endpoint]?.otherField),
   );

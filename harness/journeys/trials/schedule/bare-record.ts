@@ -13,6 +13,6 @@ export function orBareRecord(run: RouteRun, fullRecord: () => RouteGroup): Route
   } catch (error) {
     warn(bugText(error));
     const group = run.record();
-    return { ...group, restored: { ...group.restored, notTested: INCOMPLETE }, obstacles: [INCOMPLETE] };
+    return { ...group, facts: { ...group.facts, notTested: INCOMPLETE }, obstacles: [INCOMPLETE] };
   }
 }

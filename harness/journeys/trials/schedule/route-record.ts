@@ -22,7 +22,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const key = journey.agenda.keyChecks.of(route);
   const { secrets, target } = journey.tools.stage;
   const group = run.record();
-  const { notTested: problem, answer } = group.restored;
+  const { notTested: problem, answer } = group.facts;
   const isIncurable = problem !== undefined && journey.agenda.unrecoverable.has(run.name);
   const isOpen = isWhole && answer !== "untested" && !isIncurable;
   const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
@@ -31,7 +31,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = refusedCallsOf(journey, route);
   const tested = [...journey.routes.values()].map(({ request }) => request.route);
-  const doubts = journey.target.noise.doubts.of(group.restored.route, tested);
+  const doubts = journey.target.noise.doubts.of(group.facts.route, tested);
   const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared, ...doubts]);
   const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
   const writesUnsteady = ({ run: one }: JourneyRoute): boolean =>
@@ -49,8 +49,8 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
   return {
     ...group,
-    restored: {
-      ...group.restored,
+    facts: {
+      ...group.facts,
       gaps: [...run.gaps, ...unplayedGaps(journey, route, isWhole, problem && redacted(problem, secrets))],
       ...(isWhole && run.name === first && journey.lostRoutes.length > 0 && { lostRoutes: journey.lostRoutes }),
       ...(key && { key }),
@@ -65,7 +65,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...timed,
       ...journey.target.noise.guesses.notes.map((one) => redacted(one, secrets)),
       ...journey.omitted,
-      ...(journey.gaps?.notesOn(group.restored.route) ?? []),
+      ...(journey.gaps?.notesOn(group.facts.route) ?? []),
       ...journey.target.uncompared,
       ...journey.target.rights.bypassed,
     ],
@@ -76,7 +76,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
 /** For a further environment. The first one says which phases the route lacks. */
 export function furtherRecordOf(journey: JourneyRun, route: JourneyRoute): RouteGroup {
   const group = recordOf(journey, route);
-  return { ...group, restored: { ...group.restored, gaps: route.run.gaps } };
+  return { ...group, facts: { ...group.facts, gaps: route.run.gaps } };
 }
 
 /**
@@ -106,14 +106,14 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
   return {
     ...own,
     members: [...new Set([...own.members, ...other.members])],
-    restored: {
-      ...own.restored,
-      keyLife: joinedLives(other.restored.keyLife, own.restored.keyLife),
-      onceBy: { ...other.restored.onceBy, ...own.restored.onceBy },
-      requests: { ...other.restored.requests, ...own.restored.requests },
-      varyingWith: { ...other.restored.varyingWith, ...own.restored.varyingWith },
-      gaps: [own, other].flatMap(({ restored }) => restored.gaps ?? []),
-      missedTrials: [own, other].flatMap(({ restored }) => restored.missedTrials ?? []),
+    facts: {
+      ...own.facts,
+      keyLife: joinedLives(other.facts.keyLife, own.facts.keyLife),
+      onceBy: { ...other.facts.onceBy, ...own.facts.onceBy },
+      requests: { ...other.facts.requests, ...own.facts.requests },
+      varyingWith: { ...other.facts.varyingWith, ...own.facts.varyingWith },
+      gaps: [own, other].flatMap(({ facts }) => facts.gaps ?? []),
+      missedTrials: [own, other].flatMap(({ facts }) => facts.missedTrials ?? []),
     },
     trials: [...own.trials, ...trialsApart(other)],
     omitted: [...new Set([...own.omitted, ...other.omitted])],
