@@ -62,7 +62,7 @@ const PAY = `await post("/invoices/" + (await post("/invoices", { note: "x", amo
 const BOOK = `const show = await post("/shows", { title: "x", price: 4500, seats: 2 });
   await post("/shows/" + show.id + "/tickets", {}, { authorization: "Bearer ann-token" });`;
 
-// The zoo and the example have these verdicts with `once` and `race`, where each trial gets a fresh object.
+// These services must get the same verdicts from a recorded test as from their hand-written `once` and `race` settings.
 test.each([
   ["zoo/check-then-pay", PAY, ["POST /invoices/:id/pay"]],
   ["zoo/last-seat-sold-twice", BOOK, ["POST /shows/:id/tickets"]],
@@ -83,7 +83,7 @@ test.each([
   expect(await ran.read("history.ndjson")).not.toContain("ann-token");
 });
 
-/** It keeps its keys and its one-time codes in memory. */
+/** A service that keeps its idempotency keys and one-time codes in memory. */
 const FORGETFUL = `import { createServer } from "node:http";
 const [keys, codes] = [new Set(), new Set()];
 createServer(async ({ url, headers }, response) => {
@@ -136,7 +136,7 @@ test.each([
   expect(stderr).toContain("my words");
 });
 
-/** It commits its key before its work. A process accepts only nine requests. */
+/** A service that commits the idempotency key before its work, and rate-limits each process to nine requests. */
 const LIMITED = `import { createServer } from "node:http";
 import Database from ${JSON.stringify(import.meta.resolve("libsql"))};
 const db = new Database("shop.db");
@@ -174,7 +174,10 @@ test("a write to an SQLite file of the project gets its fault, also behind a rat
   expect(messages).toEqual([expect.stringMatching(/a refused write to orders, the number of new rows in orders is 0/)]);
 });
 
-/** It notes each request in `trail`. With SCRAPS, each also leaves a random number of files. */
+/**
+ * A service that logs each request in the folder `trail`.
+ * If SCRAPS is set, each request also leaves a random number of files.
+ */
 const NOISY = `import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 createServer(({ method, url, headers }, response) => {

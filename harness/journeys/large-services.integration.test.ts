@@ -7,7 +7,10 @@ import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import type { Report } from "../report/report.ts";
 
-/** Each route has its own noise, and stores its key. With BUG, a claim is only checked, so duplicates race. */
+/**
+ * A service whose routes each write different nondeterministic data.
+ * If BUG is set, the idempotency key has no unique constraint, so duplicates race.
+ */
 const SERVER = `import { createServer } from "node:http";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 import { ask } from ${JSON.stringify(new URL("../stores/redis/faults.js", import.meta.url).href)};
@@ -45,7 +48,10 @@ createServer(async ({ url, headers }, response) => {
   }
 }).listen(PORT, "127.0.0.1");`;
 
-/** The links of the first recording expire before their clean play, and those of the second during the trials. */
+/**
+ * A smoke test with expiring links.
+ * Those of the first recording expire before the baseline runs, and those of the second during the trials.
+ */
 const SMOKE = `import { appendFileSync, readFileSync } from "node:fs";
 appendFileSync(process.env.RECORDINGS, "x");
 const lifeMs = [2000, 5000][readFileSync(process.env.RECORDINGS).length - 1] ?? 3600000;

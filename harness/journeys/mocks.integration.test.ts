@@ -37,7 +37,7 @@ async function runWith(bank: object, variables: object = {}, ...flags: string[])
   return { code, output: stdout + stderr };
 }
 
-/** It honours keys, and has the money for so many payouts. */
+/** Starts a mock bank that honours idempotency keys, and has funds for `payoutsMax` payouts. */
 async function teamsBank(payoutsMax: number): Promise<object> {
   const keys: unknown[] = [];
   const server = createServer(({ headers: { "idempotency-key": key } }, response) => {

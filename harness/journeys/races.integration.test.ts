@@ -6,7 +6,10 @@ import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import type { Report } from "../report/report.ts";
 
-/** A payment checks a large balance, and a job adds points. Without LOCK, both read their row without a lock. */
+/**
+ * A service in which a payment checks a large balance, and a job adds points.
+ * Unless LOCK is set, both read their row without a lock.
+ */
 const SERVER = `import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};

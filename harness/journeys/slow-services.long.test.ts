@@ -10,7 +10,7 @@ import type { Report } from "../report/report.ts";
 
 const RUN = ["run", "target.yaml", "--quick", "--report-dir", "out"];
 
-/** A reminder is mailed after 8 seconds, a payment hides its errors, and an archived order always gets an event. */
+/** A service that mails a reminder after 8 seconds, hides payment errors, and always adds an event to an archived order. */
 const SERVER = `import { createServer } from "node:http";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on("error", () => {});

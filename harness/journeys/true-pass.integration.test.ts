@@ -8,7 +8,7 @@ import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import type { Report } from "../report/report.ts";
 
 const TIMEOUT_MS = 400_000;
-/** Each breaks a promise of "once", or has a wrong quantity. */
+/** The routes whose defects duplicate an operation that must happen once, or store a wrong quantity. */
 const PROMISED = ["lessons", "hours", "notices", "extensions", "visits", "topups", "cards", "vouchers"];
 
 async function studio(name: string, routes: readonly string[], env: Record<string, string> = {}) {
@@ -67,7 +67,8 @@ test(
   TIMEOUT_MS,
 );
 
-// The tables that stay show the judge a plain effect beside the renamed ones, which used to excuse those.
+// Tables in OWN_NAMES keep their real names.
+// An ordinary effect in them must not excuse a defect in a table that is named like a log.
 test.each([
   ["as logs", { NAMES: "logs" }],
   ["as logs beside plain tables", { NAMES: "logs", OWN_NAMES: "members,receipts,cards" }],

@@ -1,4 +1,7 @@
-/** These groups have no evidence, as those of older histories. policy.test.ts has the rules that need some. */
+/**
+ * These fixtures have no `evidence` about table roles, like histories of earlier releases.
+ * policy.test.ts covers the rules that need it.
+ */
 import { describe, expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";

@@ -1,4 +1,4 @@
-/** Compares one trial with each clean sequence that may explain it, and keeps the mildest result. */
+/** Compares a trial with each fault-free baseline that could explain it, and keeps the least severe result. */
 
 import { byRanks } from "../../core/by-ranks.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
@@ -14,9 +14,12 @@ export interface WeighedDifference extends Weight {
 }
 
 export interface Assessment {
-  /** The nearest clean trial. */
+  /** The fault-free baseline that is closest to the trial. */
   readonly clean: RouteTrial;
-  /** The state that has these differences. It is the last one, unless the final repeat has repaired something. */
+  /**
+   * The state changes that were judged: the final ones,
+   * or those before the trial's last retry if that retry repaired something.
+   */
   readonly changes: RouteTrial["end"]["changes"];
   readonly differences: readonly WeighedDifference[];
   readonly response: WrongResponse | null;
@@ -24,16 +27,18 @@ export interface Assessment {
 
 const LEVELS = ["failure", "question", "note"] as const;
 
-/** Undefined: none of its clean sequences was played. */
+/** Judges a trial against its closest baseline. Returns undefined if no suitable baseline was run. */
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
   const failed = trial.end.unknownCall ? undefined : afterFinalFailure(group, trial);
   if (failed !== undefined) return { ...weighed(failed), response: null };
   const { beforeRepeat } = trial.end;
   const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
-  // The mock may have caused whatever is wrong. Its cell asks for the response.
+  // A mock had to guess a response, which may have caused the differences.
+  // Ignore them: the scorecard asks the user for the real response.
   if (last !== undefined && trial.end.unknownCall) return { ...last, differences: [], response: null };
   if (last === undefined || beforeRepeat === undefined) return last;
-  // A client that has its success sends no repeat, so ours must not hide what it repairs.
+  // Also judge the state before our final retry.
+  // A real client stops after a success, so a repair by that retry must not count.
   const earlier = { ...trial, end: { ...trial.end, changes: beforeRepeat } };
   const [first = last] = candidatesFor(group, earlier).map(weighed).sort(byDistance);
   return byDistance(first, last) > 0 ? first : last;
@@ -54,7 +59,10 @@ export function isWrong(assessment: Assessment): boolean {
   return ["question", "failure"].includes(levelOf(assessment));
 }
 
-/** The worst level decides first. Among equals, the shorter sequence explains better. */
+/**
+ * Orders assessments by their number of failures, then questions, then notes.
+ * On a tie, the baseline with fewer requests wins.
+ */
 function byDistance(one: Assessment, other: Assessment): number {
   const ranksOf = (assessment: Assessment) => [
     ...LEVELS.map((level) => countAt(assessment, level)),
@@ -63,7 +71,7 @@ function byDistance(one: Assessment, other: Assessment): number {
   return byRanks(ranksOf(one), ranksOf(other));
 }
 
-/** A row counts once, however many of its cells differ. */
+/** Counts the findings of one severity. A row counts once, however many of its columns differ. */
 function countAt({ differences, response }: Assessment, level: Level): number {
   const rows = new Set(differences.flatMap((one) => (one.level === level ? one.difference.change : [])));
   return rows.size + Number(response?.level === level);

@@ -1,9 +1,9 @@
-/** Step 1 of the judge: where the state of a trial differs from that of one clean play. */
+/** Step 1 of the judge: finds where the final state of a trial differs from that of a fault-free baseline. */
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, isNumeric, type StateDifference, type Varying } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
 
-/** Without what `tables.ignore` names. */
+/** Lists the differences between a trial and a baseline, except in the tables and columns that `tables.ignore` names. */
 export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: RouteTrial): readonly StateDifference[] {
   const { changes, isInJob, isSecondPlay } = trial.end;
   const { beforeJobs } = clean.end;
@@ -13,7 +13,10 @@ export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: Rou
   return differencesBetween(changes, clean.end.changes, varying).filter((one) => !isListedIn(group.rules.ignore, one));
 }
 
-/** What another route makes vary is masked only in the trials that have a request of that route. */
+/**
+ * Returns the nondeterministic columns to ignore in a trial.
+ * Those caused by another route are ignored only if the trial calls that route.
+ */
 export function varyingIn({ facts }: RouteGroup, { sent }: RouteTrial): Varying {
   const routes = sent.map((member) => facts.requests?.[member]?.route ?? "");
   return Object.assign({}, facts.varying, ...routes.map((route) => facts.varyingWith?.[route]));
@@ -23,7 +26,7 @@ export function isListedIn(names: readonly string[], { change, column }: StateDi
   return isListed(names, { table: change.place, ...(column !== undefined && { column }) });
 }
 
-/** A row or a call too many, or a number or a time that has moved further than it should. */
+/** Whether the difference is an extra row or call, or a number or timestamp that has moved further than expected. */
 export function isSurplus(difference: StateDifference): boolean {
   if (difference.side !== "other") return difference.side === "extra";
   const { change, column, actual, expected, laterBy } = difference;

@@ -1,6 +1,7 @@
 /**
- * A decline, or a job that gives up, may rightly end as no clean sequence does. Such a trial is judged only by what is
- * wrong after any failure: a success without the work, a call too many, and a number that a retry moves again.
+ * Judges trials with a permanent failure: a declined payment, or a job that gives up. These may rightly differ from
+ * every baseline, so only three things are wrong: a success without the work, an extra call, and a number that each
+ * retry changes again.
  */
 
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -18,7 +19,10 @@ import { type Comparison, compared } from "./violation.ts";
 
 const CONFLICT = 409;
 
-/** Only with the differences that count. Undefined: the trial must equal a clean sequence, as any other. */
+/**
+ * Returns the comparison with only the differences that matter after a permanent failure.
+ * Undefined if the normal rules apply.
+ */
 export function afterFinalFailure(group: RouteGroup, trial: RouteTrial): Comparison | undefined {
   const { form, place } = trial.fault ?? {};
   const clean = (form === "decline" || form === "outage") && cleanOf(group, [group.name], trial.story);
@@ -38,25 +42,28 @@ function isDeclineHandled({ group, trial, differences }: Comparison): boolean {
   const isBlocked = retries.every(({ status, reading }) => status === CONFLICT && reading === "unknown");
   if (isBlocked && first?.status !== CONFLICT) return false;
   if (!hasSuccess(trial) || trial.end.decline?.isTold) return true;
-  // A success may only mean "accepted", if the stored state has the decline.
+  // A success response may mean only "accepted", provided that the stored state records the declined payment.
   return first?.reading !== "refusal" && differences.some((one) => !roleOf(group, one) && showsDecline(one));
 }
 
-/** A service that overlooks a decline lacks only what it copies from the provider's response, such as an id. */
+/**
+ * Whether the difference shows that the service noticed a declined payment.
+ * A missing provider id does not, because it is also missing if the decline was overlooked.
+ */
 function showsDecline(difference: StateDifference): boolean {
   if (difference.side !== "other") return difference.change.kind !== "call";
   const { actual, expected } = difference;
   return actual === null ? expected === "<today>" : !/^(\[|<new id>)/.test(expected ?? "");
 }
 
-/** Such as a stock that each retry gives back. */
+/** Finds numbers that retries change again after a declined payment, such as stock that is released on every retry. */
 function movedByRetries({ group, trial }: Comparison): readonly StateDifference[] {
   const { decline, changes, responses } = trial.end;
   if (decline === undefined || responses[0]?.reading !== "refusal") return [];
   const sites = writesOfRequest(group).map(siteOfDifference);
   const counts = (one: StateDifference): boolean =>
     sites.includes(siteOfDifference(one)) && !isListedIn(group.rules.ignore, one);
-  // A job may give back what the first try has reserved.
+  // A return to the original value is fine, because a background job may release what the first attempt reserved.
   const isUndone = (one: StateDifference): boolean =>
     one.side === "other" && one.actual === one.change.was?.[one.column];
   return differencesBetween(changes, decline.changes, varyingIn(group, trial)).filter(

@@ -4,11 +4,14 @@ import type { ViolationKind } from "../../model/run/violation-kind.ts";
 
 export interface Finding {
   readonly kind: ViolationKind;
-  /** For the ledger: what the client believes, and how the work compares with one execution. */
+  /**
+   * What the client was told.
+   * Together with `work` (more, less, or exactly one execution), this determines the kind of harm.
+   */
   readonly told: Told;
   readonly work: keyof typeof WEIGHTS;
   readonly actual: string;
   readonly expected: string;
-  /** The field of a replay that has another amount. */
+  /** The response field whose amount differs between the first response and a replay. */
   readonly field?: string;
 }

@@ -1,21 +1,20 @@
 /**
- * The judge of journeys has one rule: a trial must end as some clean sequence of its requests does, in its state and in
- * its responses. It knows nothing about orders or payments. The service's own clean plays say what is right.
+ * The judge has one rule: a trial must end with the same state and responses as some baseline, in which its requests
+ * run one after another without faults. The judge knows nothing about orders or payments.
  *
- * Two copies of `POST /orders` with one key race, and both get 201. One key counts once, so the only clean sequence is
- * a single request, which has left one row in `orders` and one in `request_log`. The trial has left two in each.
+ * For example, two copies of `POST /orders` with one idempotency key race, and both get 201. The only valid baseline is
+ * a single request, which leaves one row in `orders` and one in `request_log`. The trial leaves two in each.
  *
  * 1. differences.ts finds the extra rows.
- * 2. violation.ts does that for each clean sequence that can explain the responses.
- * 3. roles/ says what each place is. Even a refused request writes `request_log`, so that is a log.
- * 4. policy.ts gives each difference a level: the row in the log is a note, and the order is a failure.
+ * 2. violation.ts repeats that for each baseline that can explain the responses.
+ * 3. roles/ classifies each table. Even a refused request writes `request_log`, so that is a log.
+ * 4. policy.ts gives each difference a severity: the log row is a note, and the order is a failure.
  *
- * assessment.ts runs the steps and keeps the mildest result. To change what fails, change a rule in policy.ts or in
- * response-policy.ts. The folder is pure: it uses no clock, network, or file, so it can judge an old history.
+ * assessment.ts runs these steps and keeps the least severe result. scorecard.ts then sorts the trials into the route's
+ * cells. To change what fails, edit a rule in policy.ts or response-policy.ts.
  *
- * scorecard.ts then sorts the trials into the cells of the route. A cell without a right trial never gets a tick.
- *
- * This file answers the shared judge after the run. route-judge.ts answers `play/` during the run.
+ * This folder uses no clock, network, or files, so it can judge a stored history.
+ * This file serves the shared judge after the run, and route-judge.ts serves `play/` during the run.
  */
 
 import { extended } from "../../judge/extended.ts";
@@ -54,7 +53,7 @@ const journeyJudge: JourneyJudge = {
   places: routePlaces,
 };
 
-/** Call it on a history that may have a journey, before it is judged. */
+/** Attaches the judge for recorded tests to a history. Call this before judging any history that may contain such a test. */
 export function withJourneyJudge(history: RunHistory): RunHistory {
   const { scenarios, experiments } = history;
   const added: Partial<JourneyHistory> = { journeyJudge };

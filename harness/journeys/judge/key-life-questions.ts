@@ -1,4 +1,7 @@
-/** Only the owner knows how long clients retry, and whether a key outlives its failure. One answer covers a journey. */
+/**
+ * Asks the user what no experiment can tell: how long clients retry, and whether a failure releases the idempotency
+ * key. One answer covers all routes of a recorded test.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Question } from "../../model/run/footprint.ts";

@@ -1,4 +1,4 @@
-/** The conditions of the policy for a call to a provider that takes no keys. */
+/** Predicates for the policy rules about calls to providers that do not support idempotency keys. */
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { moneyIn } from "./roles/calls.ts";
 import { mayBeLostOrRepeated } from "./signs.ts";
@@ -6,7 +6,10 @@ import type { Comparison } from "./violation.ts";
 
 type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
-/** No check is atomic with the call, so the paused owner makes it after its successor has. Each pause explains one. */
+/**
+ * Whether an extra call comes from a lease holder that was paused just before it.
+ * No lease check can be atomic with the call, so each pause excuses one duplicate.
+ */
 export function isCallOfPausedOwner({ group, trial, difference, differences }: DifferenceContext): boolean {
   const { place } = difference.change;
   if (difference.side !== "extra" || group.facts.keylessCalls?.[place] === undefined) return false;
@@ -14,7 +17,7 @@ export function isCallOfPausedOwner({ group, trial, difference, differences }: D
   return extra.length <= (trial.end.callsAfterPause ?? []).filter((site) => site === place).length;
 }
 
-/** `ignoresKeys` alone permits no second charge. */
+/** Whether a fault has duplicated a payment. Declaring `ignoresKeys` for the provider is not enough to allow that. */
 export function isSecondCharge(context: DifferenceContext): boolean {
   const { group, difference, clean } = context;
   const isSecond =
@@ -22,13 +25,19 @@ export function isSecondCharge(context: DifferenceContext): boolean {
   return isSecond && isTolerated(context) && !isAnswered(context) && moneyIn(group, difference) === "moved";
 }
 
-/** `atMostOnce` answers for a call that only names an amount, such as a receipt. */
+/**
+ * Whether a lost or repeated call may move money.
+ * A call that only mentions an amount, such as a receipt, is cleared once the user sets `atMostOnce`.
+ */
 export function mayMoveMoney(context: DifferenceContext): boolean {
   const money = isTolerated(context) ? moneyIn(context.group, context.difference) : undefined;
   return money === "moved" || (money === "named" && !isAnswered(context));
 }
 
-/** The file lets a fault repeat or lose it. An older history gave such a trial no second play, so it keeps its note. */
+/**
+ * Whether the target file allows a fault to repeat or lose this call.
+ * False for histories of earlier releases, which never confirmed such trials.
+ */
 function isTolerated(context: DifferenceContext): boolean {
   const { change, side } = context.difference;
   const isKeyless = context.group.facts.keylessCalls?.[change.place] !== undefined;

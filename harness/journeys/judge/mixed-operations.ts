@@ -1,4 +1,4 @@
-/** Two different operations that the service or its provider takes for one. */
+/** Detects two different operations that the service or its provider mistakes for one. */
 import { hasNewKey, keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
 import type { ReadResponse } from "../../model/run/route-facts.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
@@ -23,7 +23,10 @@ export function mixedOperationsIn(comparison: Comparison): Finding | null {
   );
 }
 
-/** The clean play counts, because a trial ends as soon as its state is right, which may be before its job calls. */
+/**
+ * Detects two different provider calls under one idempotency key.
+ * It reads the baseline, because a trial may end before its background job makes the call.
+ */
 function mismatchedCall({ group, trial }: Comparison): Finding | null {
   const site = playsFor(group, trial)
     .flatMap(({ end }) => end.mismatchedCalls ?? [])
@@ -57,7 +60,10 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
   };
 }
 
-/** The trial is planned only if the refusal is the one for a used key, or if the new key could not be stored. */
+/**
+ * Detects the refusal of a new idempotency key.
+ * second-operation.ts has already ruled out legitimate reasons when it planned the trial.
+ */
 function refusedNewKey({ trial }: Comparison): Finding | null {
   const [, second, ...later] = trial.end.responses;
   if (!hasNewKey(trial) || second === undefined || later.length > 0) return null;
@@ -72,7 +78,10 @@ function refusedNewKey({ trial }: Comparison): Finding | null {
   };
 }
 
-/** The third sequence of such a trial has the second user with a key of their own. */
+/**
+ * Detects a provider call that is lost because two users send the same key.
+ * The trial's third baseline, with separate keys, gives the expected calls.
+ */
 function sharedProviderKey({ group, trial }: Comparison): Finding | null {
   const [, , withOwnKey] = trial.end.expects ?? [];
   const expected = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
@@ -91,7 +100,7 @@ function sharedProviderKey({ group, trial }: Comparison): Finding | null {
   };
 }
 
-/** The trial is planned only if the provider has replayed the call of the second request. */
+/** Detects two operations that are both booked, although the provider deduplicated the second payment. */
 function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
   const once = cleanOf(group, [group.name], trial.story);
   if (
@@ -117,7 +126,7 @@ function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
   };
 }
 
-/** Two users or two keys have each had a result, and a retry of one gets an id from the result of the other. */
+/** Detects a retry whose response contains an id from the result of another user or another idempotency key. */
 function resultOfOtherOperation({ group, trial }: Comparison): Finding | null {
   const [first, second, retry] = trial.end.responses;
   const isOfUsers = keyUseIn(group, trial)?.by === "user";
@@ -125,7 +134,7 @@ function resultOfOtherOperation({ group, trial }: Comparison): Finding | null {
   const isSwapped = (again: ReadResponse | undefined, own: ReadResponse, other: ReadResponse): boolean => {
     const ids = Object.entries(again?.ids ?? {});
     const hasOtherId = ids.some(([field, id]) => id === other.ids?.[field] && id !== own.ids?.[field]);
-    // A replay may show the present state of its user, and then has its own id beside that of the other operation.
+    // A replay may list the user's current objects, so the other operation's id is fine if the retry's own id appears too.
     const ownIds = Object.entries(own.ids ?? {}).flatMap(([field, id]) => (id === other.ids?.[field] ? [] : id));
     const hasOwnId = ids.some(
       ([field, id]) => ownIds.includes(id) && (id !== own.ids?.[field] || id !== other.ids?.[field]),

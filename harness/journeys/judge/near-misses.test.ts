@@ -1,4 +1,7 @@
-/** Each rule that gives a note has one trial that it excuses, and similar ones that no rule may excuse. */
+/**
+ * For each rule that tolerates a difference, tests one trial that the rule accepts,
+ * and similar trials that no rule may accept.
+ */
 import { expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { RoleEvidence } from "../../model/run/role-evidence.ts";
@@ -31,7 +34,7 @@ const repeated = (changes: Changes, told = "A201 A201") => played(told, changes,
 const on = (route: RouteGroup, ...trials: RouteTrial[]) => trials.map((trial): Case => [route, trial]);
 const under = (trial: RouteTrial, ...routes: RouteGroup[]) => routes.map((route): Case => [route, trial]);
 
-/** The changes of A alone, of B alone, of both in their order, and of B before A. */
+/** Builds a case with reordered events. The arguments are the changes of A alone, of B alone, of A then B, and of B then A. */
 function reordered(first: Changes, second: Changes, both: Changes, actual: Changes, rules = {}): Case {
   const route = group(
     { A200: first, B200: second, "A200 B200": both },
@@ -53,7 +56,7 @@ const installer = (route: string) =>
   group({ "A201 B409": [account()], A201: [account()] }, { ...seen(), ...REFUSES, route });
 const snapshot = (logs?: string[]) => ({ snapshot: { name: "smoke.routes.yaml", ...(logs && { logs }) } });
 
-/** By rule. The first case is excused. */
+/** The cases by rule id. The rule must accept the first case of its list, and no other case may pass. */
 const CASES: Record<string, readonly Case[]> = {
   "independent-events": [
     reordered([ann], [bob], [ann, seat("bob", "waiting")], [bob, seat("ann", "waiting")], { count: ["seats"] }),

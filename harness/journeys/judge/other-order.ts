@@ -1,6 +1,6 @@
 /**
- * What a difference means when an event comes after the request that followed it in the recording. The clean plays of each
- * request alone show whose work it is.
+ * Classifies the differences that appear when a webhook arrives out of order.
+ * The baselines of each request alone show which request wrote what.
  */
 
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
@@ -22,7 +22,7 @@ type DifferenceContext = Comparison & { readonly difference: StateDifference };
  */
 type Meaning = "harm" | "doubtful" | "independent" | "plausible";
 
-/** Undefined: the trial keeps the recorded order. */
+/** Classifies a difference caused by reordered requests. Returns undefined if the trial keeps the recorded order. */
 export function meaningOfOrder(context: DifferenceContext): Meaning | undefined {
   const { group, trial, clean, difference } = context;
   if (trial.kind !== "order") return undefined;
@@ -40,7 +40,7 @@ export function meaningOfOrder(context: DifferenceContext): Meaning | undefined 
   // Credits that add up in the recorded order must reach the same sum in the other one.
   if (addsUp(difference, [early, late])) return "doubtful";
   const isEarlyLost = !arePeers && hasEarlyWork && !differ(trial.end.changes, late);
-  // Of two buyers of one seat, the second does nothing in either order.
+  // The late request may rightly do nothing if both compete: of two buyers of one seat, the second always loses.
   const isLateLost = (!arePeers || hasEarlyWork) && differ(late, []) && !differ(trial.end.changes, early);
   if (isEarlyLost || (isLateLost && hasAmount(context))) return "doubtful";
   const isBooking = difference.side === "extra" || (kind === "update" && !arePeers);
@@ -67,24 +67,28 @@ function addsUp(difference: StateDifference, alone: readonly Changes[]): boolean
   const rows = alone.map((all) => all.find(({ place, row }) => place === change.place && row === change.row));
   const [first = NaN, second = NaN] = rows.map((one) => Number(one?.cells[column]));
   const was = Number(rows[0]?.was?.[column]);
-  // A version moves by one, and a stale event may rightly leave it.
+  // Exclude columns that both requests increment by one.
+  // Those may be version counters, which a stale event rightly leaves unchanged.
   return (
     Math.abs(first + second - was - Number(expected)) < SUM_TOLERANCE && [first, second].some((one) => one - was !== 1)
   );
 }
 
-/** A row that holds the id of its event may still be the booking. */
+/**
+ * Whether the early request stores an amount in this table.
+ * If so, its row may be the booking itself, and not only a receipt of the event.
+ */
 function hasOwnAmount({ group, difference }: DifferenceContext, early: Changes): boolean {
   return early.some(
     (change) => change.place === difference.change.place && hasClearQuantity(group, { change, side: "extra" }),
   );
 }
 
-/** The early request alone sets the expected value, and its row no longer has it. */
+/** Whether the late request has overwritten the expected value, which the early request sets when it runs alone. */
 function isUndone({ group, trial, difference }: DifferenceContext, early: Changes): boolean {
   if (difference.side !== "other") return false;
   const { change, column, expected } = difference;
-  // New rows have no identity, so the row of the difference may be that of the other request.
+  // Inserted rows cannot be matched by id, so check whether the early request's row survives anywhere in the result.
   const isIntact = (row: StateChange): boolean =>
     trial.end.changes.some((one) => differencesBetween([one], [row], varyingIn(group, trial)).length === 0);
   return early.some(

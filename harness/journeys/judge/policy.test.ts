@@ -28,7 +28,7 @@ function route(once: Changes, facts: Partial<RouteFacts>, twice = once, trials: 
   return group({ A201: once, "A201 A201": twice }, { ...seen(), ...facts }, trials);
 }
 
-/** Such as `note log`. */
+/** Returns the severity of a trial and the ids of the deciding rules, such as `note log`. */
 function ruling(judged: RouteGroup, trial: RouteTrial): string {
   const assessment = assess(judged, trial);
   const level = assessment && levelOf(assessment);

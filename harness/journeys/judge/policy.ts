@@ -1,6 +1,7 @@
 /**
- * Step 4 of the judge: how much a difference matters. The first rule that applies decides. `npm run docs` prints these
- * tables in the manual. A rule that gives a note reads no name, except through the role of a log.
+ * Step 4 of the judge: rates each difference as a note, a question to the user, or a failure. The first matching rule
+ * decides. No rule tolerates a difference because of a table's name, unless roles/ has classified the table as a log.
+ * `npm run docs` copies the rules into the manual.
  */
 
 import type { StateDifference } from "../../model/run/state-changes.ts";
@@ -22,9 +23,9 @@ export type Level = "note" | "question" | "failure";
 export interface Rule<Case> {
   readonly id: string;
   readonly level: Level;
-  /** For the manual. */
+  /** The rule's condition in words, as the manual prints it. */
   readonly when: string;
-  /** For a note or a question in a report. */
+  /** The explanation that the report prints beside a note or a question. */
   readonly because?: string;
   applies(context: Case): boolean;
 }
@@ -32,14 +33,14 @@ export interface Rule<Case> {
 export interface Weight {
   readonly level: Level;
   readonly rule: string;
-  /** Why it is no failure. */
+  /** Explains why the difference is not a failure. */
   readonly because?: string | undefined;
 }
 
-/** One difference, with all that the steps before have found. */
+/** The input of a policy rule: one difference, with its trial, its baseline, and the role of its table. */
 export interface Case extends Comparison {
   readonly difference: StateDifference;
-  /** A request of the trial promises "once". */
+  /** Whether any request in the trial must take effect only once. */
   readonly isOnce: boolean;
   readonly role: Role | undefined;
   readonly likeness: string | undefined;
@@ -240,10 +241,10 @@ export const POLICY: readonly Rule<Case>[] = [
   { id: "effect", level: "failure", when: "Any other difference", applies: () => true },
 ];
 
-/** These were notes when older histories were recorded, so their trials got no second play. */
+/** The rules whose cases were only notes in earlier releases. Old histories therefore have no rerun that confirms them. */
 export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record", "lost-event", "priced-try"];
 
-/** Their question is about the route, and not about a table. */
+/** The rules that ask the user about a whole route, and not about one table. */
 export const OF_WHOLE_ROUTE = ["installer", "copied-session"];
 
 export function weightOf(difference: StateDifference, comparison: Comparison): Weight {
@@ -265,7 +266,10 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
   return { ...comparison, difference, isOnce, role: roleOf(group, difference, isOnce), likeness };
 }
 
-/** Each such difference gets a rule of its own, so it does not hide a reversal. */
+/**
+ * Returns a predicate for bookkeeping differences, such as log rows.
+ * Other rules judge those, so the check for a reversed booking ignores them.
+ */
 function isRecord(comparison: Comparison): (difference: StateDifference) => boolean {
   return (difference) => {
     const context = caseOf(difference, comparison);
@@ -275,14 +279,20 @@ function isRecord(comparison: Comparison): (difference: StateDifference) => bool
   };
 }
 
-/** A second row for one key is never excused. A request beyond a limit has its own key, which may store its refusal. */
+/**
+ * Whether the difference is in an idempotency-key table, and is not a second row for one key.
+ * In a race for a limit, the refused request may store its own key too.
+ */
 function isOfKeyRecord({ role, difference: { side, change }, clean, trial }: Case): boolean {
   const rowsIn = ({ end }: typeof trial): number => end.changes.filter(({ place }) => place === change.place).length;
   const keys = trial.end.identity?.family === "limit" ? new Set(trial.sent).size : 1;
   return role?.kind === "keys" && (side !== "extra" || rowsIn(clean) === 0 || rowsIn(trial) <= keys);
 }
 
-/** Without a success, the retries were the repeats. Earlier releases sent one only after a fault, and did not mark it. */
+/**
+ * Whether the request was sent again at the end of the trial. Failed retries count.
+ * Earlier releases did so after every fault, without recording it.
+ */
 function wasRepeated({ group, trial }: Case): boolean {
   const hasUnmarkedRepeat = group.facts.evidence === undefined && trial.fault !== undefined;
   return trial.end.repeat !== undefined || !hasSuccess(trial) || hasUnmarkedRepeat;
@@ -300,7 +310,10 @@ function isCall({ difference }: Case): boolean {
   return difference.change.kind === "call";
 }
 
-/** Such a route has its own question. */
+/**
+ * Whether the route promises no idempotency and executes every repeat.
+ * The user gets a separate question about such routes.
+ */
 function runsAgain({ group }: Case): boolean {
   return !promisesOnce(group) && group.facts.repeat?.effect === "runs-again";
 }

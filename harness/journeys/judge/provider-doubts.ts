@@ -1,4 +1,4 @@
-/** What a trial cannot show without more knowledge of a provider: its response to a call, or whether it honours a key. */
+/** Finds trials that cannot be decided without knowing how a provider responds, or whether it honours idempotency keys. */
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -9,7 +9,7 @@ interface ProviderDoubt {
   readonly reason: string;
 }
 
-/** Why a trial that does not look wrong earns no tick. */
+/** Explains why a trial that looks correct still cannot count as passed, if the reason lies with a provider. */
 export function providerDoubtIn(trial: RouteTrial, { differences }: Assessment): ProviderDoubt | undefined {
   const { unknownCall, mergedCalls = [] } = trial.end;
   if (unknownCall) return { state: "undecided", reason: `the response to ${unknownCall.site} is unknown` };
@@ -53,7 +53,10 @@ function ofKeys(trial: RouteTrial): readonly Question[] {
   });
 }
 
-/** The repeats under an undeclared key that no pause explains. */
+/**
+ * Lists the calls repeated under an idempotency key that the provider is not known to honour.
+ * Repeats caused by a paused lease holder are unavoidable, and left out.
+ */
 function avoidableRepeatsIn({ end: { mergedCalls = [], callsAfterPause = [] } }: RouteTrial): readonly string[] {
   const countIn = (all: readonly string[], site: string): number => all.filter((one) => one === site).length;
   return mergedCalls.filter((site) => countIn(mergedCalls, site) > countIn(callsAfterPause, site));

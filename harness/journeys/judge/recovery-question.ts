@@ -1,16 +1,22 @@
-/** Work that is stored and unfinished may come back later than a trial has looked. Only the owner knows how much later. */
+/**
+ * Asks the user how long recovery may take, because a background job may finish stored work after the trial has stopped
+ * waiting.
+ */
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isWrong } from "./assessment.ts";
 import { assessmentsOf } from "./route-tallies.ts";
 
-/** Such as `after POST /orders with a kill, the work stays unfinished in jobs`. */
+/**
+ * Describes the first trial that left unfinished work, such as
+ * `after POST /orders with a kill, the work stays unfinished in jobs`.
+ */
 function unfinishedWorkOf(group: RouteGroup): string | undefined {
   const [trial] = [...assessmentsOf(group)].find(([{ end }, assessment]) => end.storedIn && isWrong(assessment)) ?? [];
   return trial && `after ${trial.words}, the work stays unfinished in ${trial.end.storedIn}`;
 }
 
-/** One answer covers all routes. */
+/** Returns at most one question about recovery time, because the setting applies to all routes. */
 export function recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const [first] = groups.flatMap((group) => unfinishedWorkOf(group) ?? []);
   if (first === undefined) return [];

@@ -1,4 +1,7 @@
-/** No experiment knows whether a second request is meant to move money again, so the owner is asked once. */
+/**
+ * Asks the user whether a repeated request is meant to take effect again, such as a second payment.
+ * No experiment can tell.
+ */
 
 import { sourceText } from "../../core/source-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
@@ -34,7 +37,7 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   );
 }
 
-/** The repeat deletes one more row, or the row that the first request has made. */
+/** Whether the repeated request deletes an additional row, or the row that the first request inserted. */
 function removesRow({ side, change: { kind, expires } }: StateDifference): boolean {
   return !expires && (kind === "delete" ? side === "extra" : kind === "insert" && side === "missing");
 }
@@ -56,7 +59,10 @@ export function routeQuestions(group: RouteGroup): readonly Question[] {
   return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
 }
 
-/** Many routes may make one such call. Their questions have its name, so they become one. */
+/**
+ * Asks whether a repeated outgoing call is a real effect.
+ * Each question is named after the call, so that those of several routes merge.
+ */
 export function callQuestions(group: RouteGroup): readonly Question[] {
   return (isUnanswered(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
     const doubt = doubtAboutCall(group, one);

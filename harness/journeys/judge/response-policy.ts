@@ -1,4 +1,4 @@
-/** The part of the policy for responses that no clean sequence has. The first rule that applies decides. */
+/** Rates the responses that no fault-free baseline explains. The first matching rule decides. */
 import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
@@ -10,9 +10,9 @@ import type { Comparison } from "./violation.ts";
 
 interface Case extends Comparison {
   readonly kind: ViolationKind;
-  /** The field of a replay that has another amount. */
+  /** The response field whose amount differs between the first response and a replay. */
   readonly field?: string | undefined;
-  /** No difference of the state is a failure. */
+  /** Whether the stored state is acceptable, which means that none of its differences is a failure. */
   readonly isRight: boolean;
 }
 

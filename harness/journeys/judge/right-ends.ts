@@ -1,4 +1,7 @@
-/** The clean sequences that explain what the clients of a trial were told. One of them must explain its whole state. */
+/**
+ * Finds the sequential, fault-free orders of requests (baselines) that could explain a trial's responses.
+ * One of them must also match its final state.
+ */
 
 import { onceFor } from "../../core/once-for.ts";
 import type { Reading } from "../../model/run/route-facts.ts";
@@ -23,10 +26,11 @@ export function sequencesFor(group: RouteGroup, trial: RouteTrial): readonly Seq
   );
 }
 
-/** The clean trials that played those sequences. */
+/** Returns the recorded baselines that this trial may be compared with. */
 export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTrial[] {
   const wanted = new Set(sequencesFor(group, trial).map((one) => JSON.stringify(one)));
-  // If time alone repeats a job, a clean play that has waited has that duplicate too.
+  // When testing whether a finished job runs again later, exclude baselines that skipped time,
+  // since they would have the same duplicate.
   const isAboutTime = trial.end.identity?.name === JOB_AFTER_ITS_END.name;
   const hasWaited = !isAboutTime && (trial.end.agedMs !== undefined || trial.end.isSecondPlay);
   const isInTime = ({ agedMs, hasOutlastedKeys }: RouteTrial["end"]): boolean =>
@@ -35,12 +39,12 @@ export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTr
   return cleanPlays.filter(({ sent, end }) => isInTime(end) && wanted.has(JSON.stringify(sent)));
 }
 
-/** The clean trial accepts each request that got a success, and none that got only refusals. */
+/** Whether the baseline accepts each request that succeeded in the trial, and none that was only refused. */
 export function explainsResponses(group: RouteGroup, trial: RouteTrial, clean: RouteTrial): boolean {
   if (trial.end.expects) return true;
   return membersOf(trial).every((member) => {
     const accepted = countOf(clean, member, ["success"]);
-    // A client whose request was refused under a fault has sent it again, so it has not believed that refusal.
+    // After a fault the client retries, so a refusal is not final and sets no upper bound on the successes.
     const may = trial.fault ? Infinity : countOf(trial, member, ["success", "unknown"]);
     return accepted >= mustRun(group, trial, member) && accepted <= may;
   });
@@ -50,7 +54,10 @@ export function countOf({ end }: RouteTrial, member: string, readings: readonly 
   return end.responses.filter((one) => one.member === member && readings.includes(one.reading)).length;
 }
 
-/** The first clean trial of a sequence. Without a story: on the checkpoint of the recorded request. */
+/**
+ * Finds the first baseline that sent this sequence.
+ * `inStory` names its starting checkpoint, by default the one before the recorded request.
+ */
 export function cleanOf({ trials }: RouteGroup, sequence: Sequence, inStory?: string): RouteTrial | undefined {
   const wanted = JSON.stringify(sequence);
   return trials.find(
@@ -58,29 +65,29 @@ export function cleanOf({ trials }: RouteGroup, sequence: Sequence, inStory?: st
   );
 }
 
-/** The changes of one clean request. */
+/** Returns the state changes of a single fault-free request. */
 export function writesOnce(group: RouteGroup): readonly StateChange[] {
   return cleanOf(group, [group.name])?.end.changes ?? [];
 }
 
-/** The same, with a changed row divided into its cells. */
+/** Returns the writes of a single fault-free request, with one entry for each column of an updated row. */
 export function writesOfRequest(group: RouteGroup): readonly StateDifference[] {
   return differencesBetween(writesOnce(group), [], group.facts.varying);
 }
 
-/** What a second clean request adds to the first. Empty if the two were not played. */
+/** Returns what a second fault-free request writes in addition to the first. Empty if either baseline is missing. */
 export const writesOfRepeat = onceFor((group: RouteGroup): readonly StateDifference[] => {
   const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
   return once && twice ? differencesBetween(twice.end.changes, once.end.changes, group.facts.varying) : [];
 });
 
-/** A repeat writes there, although it leaves out other writes of the first request. */
+/** Whether a retry writes this table again while it skips other writes, as is typical of a log of attempts. */
 export function isOfEachTry(group: RouteGroup, place: string): boolean {
   const places = new Set(writesOfRepeat(group).map(({ change }) => change.place));
   return places.has(place) && writesOnce(group).some((one) => !places.has(one.place));
 }
 
-/** The request writes nowhere else. */
+/** Whether the request writes nothing except this table or endpoint. */
 export function isOnlyPlace(group: RouteGroup, place: string): boolean {
   return writesOnce(group).every((one) => one.place === place);
 }

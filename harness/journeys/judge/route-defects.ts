@@ -1,4 +1,7 @@
-/** Plants a defect into a trial of a route that ended right. A route passes only if such a defect would fail it. */
+/**
+ * The self-check: plants a fake defect in the data of a passed trial.
+ * A route passes only if the judge would catch such a defect.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { type Defect, FACTORS, type Place } from "../../judge/proof/place.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -11,7 +14,7 @@ import { assessmentsOf } from "./route-tallies.ts";
 
 const CONTROLS = ["second", "missing"] as const;
 
-/** A second or a missing write at one of its places would have failed the route. */
+/** Whether the judge would fail the route if at least one of its writes were duplicated or missing. */
 export function isProved(group: RouteGroup): boolean {
   const [victim] = victimsIn(group);
   const fails = (write: StateDifference) =>
@@ -19,7 +22,7 @@ export function isProved(group: RouteGroup): boolean {
   return writesBySite(group).some(fails);
 }
 
-/** Undefined: the defect does not fit the write, or is at most a note. */
+/** Returns how the judge reacts to a planted defect. Undefined if the defect does not apply to the write, or is tolerated. */
 export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDifference, defect: Defect) {
   const trial = planted(group, victim, write, defect);
   const assessment = trial && assess(group, trial);
@@ -27,7 +30,10 @@ export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDi
   return level === "failure" ? "fails" : level === "question" ? "asks" : undefined;
 }
 
-/** The defects at this write that a snapshot of an earlier release still lets pass, each with its reason. */
+/**
+ * Lists the planted defects at this write that pass only because the snapshot is from an earlier release,
+ * each with its reason.
+ */
 export function notedDefects(group: RouteGroup, victim: RouteTrial, write: StateDifference): Place["excuses"] {
   const entries = CONTROLS.flatMap((defect) => {
     const trial = planted(group, victim, write, defect);
@@ -38,12 +44,15 @@ export function notedDefects(group: RouteGroup, victim: RouteTrial, write: State
   return Object.fromEntries(entries);
 }
 
-/** One write of a clean request for each table or column. */
+/** Returns one write of the baseline for each table or column. */
 export function writesBySite(group: RouteGroup): readonly StateDifference[] {
   return [...grouped(writesOfRequest(group), siteOfDifference).values()].map(([first]) => first);
 }
 
-/** The races of the request with itself that ended right, each with its changes after its jobs. */
+/**
+ * Lists the passed trials with duplicate requests, in which defects can be planted.
+ * Each gets its baseline's final state, including background jobs.
+ */
 export function victimsIn(group: RouteGroup): readonly RouteTrial[] {
   return [...assessmentsOf(group)].flatMap(([trial, assessment]) => {
     const readings = trial.end.responses.map(({ reading }) => reading);
@@ -55,7 +64,7 @@ export function victimsIn(group: RouteGroup): readonly RouteTrial[] {
   });
 }
 
-/** Undefined: there is no such defect at this write. */
+/** Returns a copy of the trial with the defect planted at this write, or undefined if the defect does not apply there. */
 export function planted(
   group: RouteGroup,
   victim: RouteTrial,

@@ -1,4 +1,4 @@
-/** Answers the questions that `play/` asks during a run. */
+/** Judges trials while the run is in progress, so that `play/` knows when to stop waiting and what to rerun. */
 
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -12,7 +12,7 @@ import { isCounted, roleOf } from "./roles/roles.ts";
 import { compared } from "./violation.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
-/** The fields of one document count as one site. */
+/** Matches the path inside a JSON column, so that `orders.data/total` is counted as `orders.data`. */
 const IN_DOCUMENT = /(\.\w+)\/\S*$/;
 
 export const routeJudge: RouteJudge = {
@@ -55,7 +55,10 @@ function hasOnlyExtraCalls({ response, clean }: Assessment, worst: readonly Stat
   return !response && clean.sent.length > 0 && worst.every(isExtraCall);
 }
 
-/** A write that is only in question gets that question from the trial of the repeat. */
+/**
+ * Whether the second request has clearly executed again.
+ * Doubtful writes do not count, because the retry trial asks the user about them.
+ */
 function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
   const assessment = besideOneRequest(group, twice);
   return (
@@ -64,7 +67,10 @@ function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
   );
 }
 
-/** A copy of the request in a log or beside its key is no other effect. */
+/**
+ * Whether a modified request has a different effect than the recorded one.
+ * Its payload in a log or an idempotency-key table does not count.
+ */
 function hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean {
   const { holdsKey = [] } = group.facts.evidence ?? {};
   return (besideOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {

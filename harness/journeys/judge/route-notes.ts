@@ -1,4 +1,4 @@
-/** What a reader must know about a route beside its failures and questions. */
+/** Collects the informational notes about a route, which the report shows beside its failures and questions. */
 
 import { grouped } from "../../core/grouped.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
@@ -20,7 +20,7 @@ export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] 
   }));
 }
 
-/** The tables in which a repeat adds a row, although it counts as changing nothing. */
+/** Lists the tables in which a retry inserts a row, such as logs, although the retry is classified as changing nothing. */
 export function recordsOfRepeat(group: RouteGroup): readonly string[] {
   const { facts, rules } = group;
   if (facts.repeat?.effect !== "changes-nothing") return [];
@@ -30,7 +30,7 @@ export function recordsOfRepeat(group: RouteGroup): readonly string[] {
   return [...new Set(added)].filter((place) => !facts.ofEachRequest?.includes(place));
 }
 
-/** Differences that fail nothing, each with its reason. */
+/** Describes the differences that the policy tolerates, each with its reason. */
 export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", string[]> {
   const all = [...assessmentsOf(group)].flatMap(([{ words }, assessment]) => {
     if (isWrong(assessment)) return [];
@@ -38,7 +38,7 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
     return [
       ...differences.map(({ difference, because, rule }) => ({
         topic: `${difference.change.place} ${because}`,
-        // With the same words for each route, a report has it once.
+        // The note on a request log does not name the route, so the report can merge those of all routes.
         text:
           rule === "request-log"
             ? `even a refused request writes ${siteOfDifference(difference)}, so a difference there fails nothing (rule ${rule})`
@@ -58,7 +58,10 @@ function unsaved({ facts: { isUnsaved, route } }: RouteGroup): readonly string[]
   return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
 }
 
-/** Not every client retries. One with a key does, so there only deleted rows count. */
+/**
+ * Warns if a fault leaves work half done until a retry, which not every client sends.
+ * A client with an idempotency key does retry, so only deleted rows count there.
+ */
 function halfDone(group: RouteGroup): readonly string[] {
   const kinds = group.name in group.facts.onceBy ? ["delete"] : ["delete", "update"];
   const rowsIn = (changes: RouteGroup["trials"][number]["end"]["changes"] = []): number =>

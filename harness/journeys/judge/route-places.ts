@@ -1,4 +1,4 @@
-/** The writes and calls of each route of a journey, as places for planted defects. */
+/** Lists the writes and calls of each route at which the self-check can plant a fake defect. */
 
 import { extended } from "../../judge/extended.ts";
 import { allExcused, type Place } from "../../judge/proof/place.ts";
@@ -23,7 +23,7 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap((history, scenario) =>
     routeGroupsIn([history]).flatMap((group) => {
       const victims = victimsIn(group);
-      // The judge asks no question about a run that was cut short, so a planted defect would seem to pass.
+      // Skip an interrupted run: the judge raises no questions about it, so a planted defect would seem to go unnoticed.
       if (victims.length === 0 || recorded.scenarios[scenario]?.scenario.isCutShort) return [];
       return writesBySite(group).map(
         (write): Place => ({

@@ -1,4 +1,7 @@
-/** What a route's verdict leaves out: the places in which a difference is only a note, and those that are not compared. */
+/**
+ * Lists what a route's verdict does not cover: tables in which differences are tolerated,
+ * and columns that are not compared.
+ */
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isNumeric, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
@@ -7,11 +10,11 @@ import { isColumnRole, isCounted, type Role, roleOf } from "./roles/roles.ts";
 import { assessmentsOf } from "./route-tallies.ts";
 
 export interface NamedRole extends Role {
-  /** A table or a column. */
+  /** The name of the table or column that has this role. */
   readonly name: string;
 }
 
-/** Of all that its clean plays write, and that its trials have shown. */
+/** Lists the logs, caches, and idempotency-key tables that the route writes in its baselines and trials. */
 export function rolesIn(group: RouteGroup): readonly NamedRole[] {
   const noted = [...assessmentsOf(group).values()].flatMap(({ differences }) =>
     differences.flatMap(({ level, difference }) => (level === "note" ? difference : [])),
@@ -25,13 +28,13 @@ export function rolesIn(group: RouteGroup): readonly NamedRole[] {
 }
 
 export interface Masked {
-  /** A column. */
+  /** The column that is not compared, as `table.column`. */
   readonly name: string;
-  /** The request adds to this number, so a duplicate could hide there. */
+  /** Whether the request changes an existing number or timestamp here, so that ignoring the column could hide a duplicate. */
   readonly isMoved: boolean;
 }
 
-/** The columns of its own writes on which its clean plays disagree. */
+/** Lists the columns that the route writes, but that are not compared because they differ between identical baseline runs. */
 export function maskedIn(group: RouteGroup): readonly Masked[] {
   const { varying } = group.facts;
   const all = writesOnce(group).flatMap(({ place, cells, was = {} }) =>

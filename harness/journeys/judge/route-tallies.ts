@@ -1,4 +1,7 @@
-/** Which trials of a route count, what each gives the ledger, and the lines that answer its questions. */
+/**
+ * Selects the trials that count toward a route's verdict, tallies their extra and missing effects, and suggests
+ * settings that answer open questions.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
@@ -15,7 +18,7 @@ import { isSurplus } from "./differences.ts";
 import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 
-/** Of all trials but the clean ones. */
+/** Judges every trial of a route except the baselines, and caches the results. */
 export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial, Assessment> => {
   const entries = group.trials.flatMap((trial) => {
     const assessment = trial.kind === "clean" ? undefined : assess(group, trial);
@@ -24,7 +27,10 @@ export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial
   return new Map(entries);
 });
 
-/** A trial that looks wrong counts only in its second play, and only if no slow poll or sweep may still repair it. */
+/**
+ * Lists the trials that count toward the verdict.
+ * A failure counts only if a rerun confirms it, and no slow background job may still repair it.
+ */
 export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial, Assessment])[] {
   return [...assessmentsOf(group)].flatMap(([trial, assessment]) => {
     const { isSecondPlay, slowPoll, storedIn } = trial.end;
@@ -35,12 +41,15 @@ export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial
   });
 }
 
-/** By marker. */
+/** Returns the tallies of extra and missing effects for each counted trial, keyed by the trial's unique reference. */
 export function routeTallies(group: RouteGroup): readonly (readonly [string, readonly Tally[]])[] {
   return countedTrials(group).map(([trial, assessment]) => [trial.reference, talliesOf(group, trial, assessment)]);
 }
 
-/** An older history has no second play for what was a note then, so that can only become a question. */
+/**
+ * Downgrades a finding in an old history to a question,
+ * if that release tolerated it and so never confirmed it with a rerun.
+ */
 function askedInstead(group: RouteGroup, trial: RouteTrial, assessment: Assessment): Assessment | undefined {
   const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
   if (group.facts.evidence !== undefined || wasPlayedAgain) return undefined;
@@ -57,7 +66,7 @@ export function routeLineOf({ facts: { journey, route } }: RouteGroup, answer: R
 
 export function choicesAt(group: RouteGroup, difference: StateDifference): Question["choices"] {
   const { route, dependency } = routeAt(difference.change.place);
-  // One answer covers all fields of a document.
+  // Drop the path inside a JSON column, so that one setting covers all of its fields.
   const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
   if (difference.change.kind !== "call" || !dependency)
     return choicesFor([site], group.rules, difference.side === "missing");
@@ -65,7 +74,7 @@ export function choicesAt(group: RouteGroup, difference: StateDifference): Quest
     { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },
     { when: "if this call is no effect", line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]` },
   ];
-  // `allowed` would permit far more than this call.
+  // Do not offer to mark the route as `allowed`, because that would permit far more than this one call.
   if (doubtAboutCall(group, difference)) return choices;
   const { keylessCalls, faultMay } = group.facts;
   const { place } = difference.change;
@@ -93,7 +102,7 @@ function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment)
   return [...ofState, ...asked, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
 }
 
-/** The client may believe in another effect than the one that it has caused. */
+/** Builds the question about a replay whose amount differs from the first response, which could mislead the client. */
 function replayTally(group: RouteGroup, { words }: RouteTrial, field: string): Tally {
   const { route, journey, volatile = [] } = group.facts;
   return {
@@ -122,7 +131,7 @@ function replayTally(group: RouteGroup, { words }: RouteTrial, field: string): T
 function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, weighed: WeighedDifference): Tally {
   const [{ difference, level, rule, because }, { clean }] = [weighed, assessment];
   const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
-  // Beside a sequence that did nothing, what is there is a part of one execution.
+  // If the closest baseline sent no request, extra rows after a fault are a partial execution, and not a duplicate.
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
   return {
     source: difference.change.kind === "call" ? "call" : "table",
@@ -142,7 +151,7 @@ function routeChoices(group: RouteGroup, because: string | undefined): Question[
   ];
 }
 
-/** What happened, with the final repeat if that has done the harm. */
+/** Describes the trial, and appends "then a repeat" if its final retry caused the harm. */
 export function wordsOf({ words, end }: RouteTrial, { changes }: Assessment): string {
   return end.beforeRepeat !== undefined && changes === end.changes ? `${words}, then a repeat` : words;
 }

@@ -1,4 +1,4 @@
-/** Words the failure of a trial. */
+/** Builds the message that describes a failed trial. */
 
 import type { Proof } from "../../model/run/invariant.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -11,7 +11,10 @@ import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
-/** `wrong`: the differences that fail it, the worst first. `kept`: where a try that did no work has written. */
+/**
+ * Collects the facts for a failure message. `wrong` lists the failing differences, the worst first.
+ * `kept` lists the tables in which a failed attempt left rows.
+ */
 export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment: Assessment) {
   const { clean, differences } = assessment;
   const response = assessment.response?.level === "failure" ? assessment.response : null;
@@ -31,7 +34,8 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
     frequency && `It does not happen each time: ${frequency.failed} of ${frequency.tries} plays showed it`,
     withoutHolding && withoutDelayText(withoutHolding),
-    // A held request may block its whole process, so one replica proves nothing about a race.
+    // Mention this only for retries.
+    // A race may pass on one replica merely because the paused request blocks the whole process.
     needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",
   ].flatMap((text) => text || []);
   const got = [response?.actual, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");

@@ -64,7 +64,10 @@ describe("whatever the names and values are", () => {
     snapshot: fc.constantFrom("none", "older", "lists all"),
   });
 
-  /** The oracle: a situation has a tick if it has a trial, none is missing, and each left exactly the clean rows. */
+  /**
+   * The test oracle: a scorecard column passes if it has trials, none was missed,
+   * and each left exactly the baseline's rows.
+   */
   function earned({ trials, facts }: RouteGroup, once: readonly StateChange[]) {
     return PLAYED.filter((situation) => {
       const own = trials.filter(({ end }) => end.situation === situation);
@@ -80,7 +83,7 @@ describe("whatever the names and values are", () => {
       const [first = other] = once;
       const added =
         harm === "second" ? row(first.place, { ...first.cells, [Object.keys(first.cells)[0] ?? ""]: text }) : other;
-      // After a fault, a payment with the status `failed` is the record of that try.
+      // Skip rows with a status column after a fault, because a `failed` payment may rightly record the attempt.
       const hasStatus = ["status", "state", "result"].some((column) => column in added.cells);
       fc.pre(!(hasStatus && "fault" in WAYS[at][1] && ["second", "foreign"].includes(harm)));
       const logs = snapshot === "lists all" && { logs: [...once, other].map(({ place }) => place) };

@@ -1,6 +1,6 @@
 /**
- * The row of a route in the scorecard. Each cell starts as undecided. It gets a tick only if it has trials, all of them
- * were reached and right, and no gap stands against it. An undecided cell keeps the run from passing.
+ * Builds a route's row in the scorecard. A cell passes only if it has trials, all of them hit their breakpoints and
+ * passed, and no coverage gap blocks it. An undecided cell keeps the run from passing.
  */
 
 import { onceFor } from "../../core/once-for.ts";
@@ -27,14 +27,14 @@ import { findingInWords, type TrialResult, trialResults } from "./trial-results.
 
 const NO_TRIAL = "no trial was played";
 const NOT_PROVED = "it writes nothing that counts as an effect";
-/** It has the same words for each route, so a report has it once. */
+/** This message names no route, so the report prints it once for all unfinished routes. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
 
-/** One piece of evidence about a cell. The worst piece decides. */
+/** A trial result or a coverage gap in one scorecard cell. The worst one decides the cell's state. */
 interface Evidence extends TrialResult {
   readonly situation: SituationId;
   readonly trial?: CellTrial;
-  /** The other route of its trial. */
+  /** The other route that took part in the trial, if any. */
   readonly partner?: string | undefined;
 }
 
@@ -52,12 +52,12 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
   });
 }
 
-/** The trials of this route in which the other one takes part. */
+/** Lists the trials of this route that also involve the route `other`. */
 export function racesWith(group: RouteGroup, other: string): readonly CellTrial[] {
   return evidenceOf(group).flatMap(({ partner, trial }) => (partner === other && trial) || []);
 }
 
-/** Why the route cannot pass, apart from its failures and questions. Known failures do not excuse these. */
+/** Lists the reasons besides failures and questions why the route cannot pass. A known-failures file does not excuse them. */
 export function routeObstacles(group: RouteGroup): readonly string[] {
   const { name, obstacles, facts } = group;
   const open = evidenceOf(group).filter(({ state, isAsked }) => state === "undecided" && !isAsked);
@@ -79,7 +79,7 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
     ...gapsOf(group).map((gap) => ofGap(gap, hasTrial(gap.situation))),
   ];
   const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
-  // An older history does not say why it has no trial.
+  // Histories of earlier releases do not record why a cell has no trial, so their empty cells do not prevent a pass.
   const state = group.facts.gaps === undefined ? "limit" : "undecided";
   return [...all, ...empty.map((situation): Evidence => ({ situation, state, reason: NO_TRIAL }))];
 });
@@ -104,7 +104,7 @@ function ofGap({ situation, kind, reason, trial }: CellGap, hasTrial: boolean): 
   return { situation, state, reason, ...(trial && { trial: { name: plainRequests(trial), result: "not-reached" } }) };
 }
 
-/** With those that an older history stores in other fields. */
+/** Lists the route's coverage gaps, including those that earlier releases stored in `missedTrials` and `notTested`. */
 function gapsOf({ facts: { gaps, missedTrials = [], notTested } }: RouteGroup): readonly CellGap[] {
   const missed = missedTrials.filter((words) => !gaps?.some(({ trial }) => trial === words));
   const isAllOpen = notTested !== undefined && !gaps?.some(({ kind }) => kind === "undecided");
@@ -117,7 +117,7 @@ function gapsOf({ facts: { gaps, missedTrials = [], notTested } }: RouteGroup): 
   ];
 }
 
-/** A route whose repeat is not safe gets no tick for a retry, even if its owner intends that. */
+/** Keeps the retry cell from passing if a retry executes again or gets a server error, even if the user has allowed that. */
 function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evidence[] {
   const situation = "retry";
   const isAsked =

@@ -1,4 +1,4 @@
-/** The conditions of the policy that look at values and at the course of a trial. */
+/** Predicates for the policy rules that depend on stored values and on what happened during a trial. */
 
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -18,7 +18,7 @@ export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): 
   if (owner === undefined || isUndisturbedJob) return false;
   const { change, actual, expected, laterBy } = difference;
   const isOnlyWrite = isOnlyPlace(group, change.place);
-  // One seat that is added to its row again looks like a count of tries.
+  // A real quantity can look like a retry counter, as when `seats` goes from 1 to 2, so never excuse it.
   if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
   const isCount = /^\d$/.test(actual ?? "") && /^[01]?$/.test(expected ?? "") && Number(actual) > Number(expected);
   const isError = expected === null && actual?.startsWith("[") === true;
@@ -35,7 +35,10 @@ export function isLeftLock({ group, trial, clean, difference }: DifferenceContex
   return (isLeft || isRenewedClaim(group, trial, difference)) && expires && !hasClearQuantity(group, difference);
 }
 
-/** A late repeat claims its key again before it finds the result. A second execution would show in a lasting write. */
+/**
+ * Whether a late retry has only locked its idempotency key again.
+ * A real second execution would also show in a permanent write.
+ */
 function isRenewedClaim(group: RouteGroup, trial: RouteTrial, difference: StateDifference): boolean {
   const isOfOldKey =
     ["retention", "late-repeat"].includes(trial.end.identity?.family ?? "") &&
@@ -44,7 +47,10 @@ function isRenewedClaim(group: RouteGroup, trial: RouteTrial, difference: StateD
   return isOfOldKey && writesOnce(group).some(({ expires, place }) => !expires && place !== difference.change.place);
 }
 
-/** Beside the records, nothing is missing, each balance is right, and the further rows of a table add up to zero. */
+/**
+ * Whether a failed attempt was booked and then reversed: apart from bookkeeping, only extra rows differ,
+ * and their amounts add up to zero.
+ */
 export function isReversed(context: DifferenceContext, isRecord: (one: StateDifference) => boolean): boolean {
   const { group, trial, clean, differences } = context;
   if (trial.end.responses.every(({ reading }) => reading === "success")) return false;
@@ -53,7 +59,7 @@ export function isReversed(context: DifferenceContext, isRecord: (one: StateDiff
   const effects = differences.filter((one) => !isRecord(one));
   if (!effects.includes(context.difference)) return false;
   const rows = effects.map(({ change }) => change);
-  // The two sides of a double entry add up to zero as well, but those of a clean request do so too.
+  // Double-entry rows always add up to zero, so a zero sum shows a reversal only if the baseline's rows have another sum.
   return rows.some((row) =>
     quantitiesIn(group, row).some(
       (column) => addUpToZero(rows, row.place, column) && !addUpToZero(clean.end.changes, row.place, column),
@@ -61,17 +67,23 @@ export function isReversed(context: DifferenceContext, isRecord: (one: StateDiff
   );
 }
 
-/** A call without a key cannot commit with a write. After a fault it comes at least once, or at most once. */
+/**
+ * Tells whether a fault may repeat or lose this call.
+ * Without an idempotency key, a call is delivered at least once or at most once, but not exactly once.
+ */
 export function mayBeLostOrRepeated({ group, trial, difference }: DifferenceContext): "repeat" | "lose" | undefined {
   return isDisturbed(trial) && difference.side !== "other" ? group.facts.faultMay[difference.change.place] : undefined;
 }
 
-/** A log gets a row from each try, and a count of tries moves by one. */
+/**
+ * Whether a write that looks like bookkeeping holds a real, wrong quantity.
+ * A true log would get a row from every retry, and a true retry counter would move by one.
+ */
 export function isWrongQuantity({ group, trial, difference }: DifferenceContext): boolean {
   const { change, side, column = "" } = difference;
   const isAt = (one: { readonly place: string }): boolean => one.place === change.place;
   const isGuarded = writesOnce(group).some(isAt) && !writesOfRepeat(group).some((one) => isAt(one.change));
-  // After a fault, a log may describe the work twice. The amounts inside its document book nothing.
+  // After a fault, a log may describe the work twice. Amounts inside its JSON column are not bookings.
   const isDescribed =
     trial.fault && !promisesOnce(group) && quantitiesIn(group, change).every((one) => one.includes("/"));
   const isSecondBooking = change.kind === "insert" && isGuarded && !isDescribed;
@@ -83,7 +95,7 @@ export function isWrongQuantity({ group, trial, difference }: DifferenceContext)
   );
 }
 
-/** It had a fault, or a lease expired. */
+/** Whether the trial injected a fault or let a lease expire. */
 export function isDisturbed({ fault, end }: RouteTrial): boolean {
   return fault !== undefined || end.hasExpired === true;
 }

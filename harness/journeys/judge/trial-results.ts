@@ -1,4 +1,7 @@
-/** What each trial of a route has shown, for its cell in the scorecard. No wrong play is dropped without an explanation. */
+/**
+ * Turns each trial of a route into a result for the scorecard.
+ * A run that looked wrong is never dropped without an explanation.
+ */
 
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { CellState } from "../../model/run/scorecard.ts";
@@ -12,11 +15,11 @@ import { assessmentsOf, countedTrials } from "./route-tallies.ts";
 export interface TrialResult {
   readonly state: CellState;
   readonly reason?: string;
-  /** The run asks a question about it, which already keeps the run from passing. */
+  /** Set if the report asks the user about this trial. The open question already keeps the run from passing. */
   readonly isAsked?: true;
 }
 
-/** Without the first plays for which a second play stands. */
+/** Returns the result of each trial. If a trial was rerun for confirmation, the rerun normally replaces the first run. */
 export function trialResults(group: RouteGroup): readonly (readonly [RouteTrial, TrialResult])[] {
   const counted = new Map(countedTrials(group));
   return group.trials.flatMap((trial) => {
@@ -25,7 +28,7 @@ export function trialResults(group: RouteGroup): readonly (readonly [RouteTrial,
   });
 }
 
-/** Describes the worst difference or wrong response of a trial. A right trial gives an empty text. */
+/** Describes the worst difference or wrong response of a trial. Returns an empty string if there is none. */
 export function findingInWords(assessment: Assessment): string {
   const worst = assessment.differences.find(({ level }) => level === levelOf(assessment));
   if (worst === undefined) return assessment.response?.actual ?? "";
@@ -49,7 +52,7 @@ function resultOf(
   if (own.some(([{ end }, again]) => isWrong(again) || end.healedBy)) return undefined;
   const seen = `after ${trial.words}, ${findingInWords(assessment)}`;
   const hasSurplus = assessment.differences.some(({ level, difference }) => level !== "note" && isSurplus(difference));
-  // A second play waits longer, so work that was only missing may have been late.
+  // The rerun waited longer and passed, so the writes that the first run lacked were probably only late.
   if (own.length > 0 && !hasSurplus) return undefined;
   const alike = seconds.filter(
     ([, other]) => isWrong(other) && (trial.end.isUnconfirmed || overlap(assessment, other)),
@@ -83,7 +86,10 @@ function awaitedRecovery({ words, end }: RouteTrial): string {
     : `after ${words}, the work stays unfinished in ${end.storedIn}. Give the time that a sweep may need as work.comesBackMs`;
 }
 
-/** An older history does not say whether a first play ended too early, so the cell only loses its tick. */
+/**
+ * Marks a trial as undecided.
+ * In old histories, which do not record whether a trial ended too early, the mark does not prevent a pass.
+ */
 function doubt({ facts }: RouteGroup, reason: string): TrialResult {
   return { state: facts.gaps === undefined ? "limit" : "undecided", reason };
 }

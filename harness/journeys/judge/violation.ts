@@ -1,20 +1,26 @@
-/** Step 2 of the judge: a trial violates the rule if no clean sequence has both its state and its responses. */
+/**
+ * Step 2 of the judge: pairs a trial with its baselines.
+ * The trial is a violation if no baseline matches both its state and its responses.
+ */
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { differencesFrom } from "./differences.ts";
 import { explainsResponses, playsFor } from "./right-ends.ts";
 
-/** A trial beside one clean play. */
+/** The comparison of a trial with one fault-free baseline. */
 export interface Comparison {
   readonly group: RouteGroup;
   readonly trial: RouteTrial;
   readonly clean: RouteTrial;
   readonly differences: readonly StateDifference[];
-  /** The clean play accepts the same requests. */
+  /** Whether the baseline accepts the same requests as the trial did. */
   readonly explainsResponses: boolean;
 }
 
-/** The clean plays that may explain the trial. Only the policy can say which one is nearest. Empty: none was played. */
+/**
+ * Compares the trial with each baseline that may explain it. The caller picks the closest.
+ * Empty if no such baseline was run.
+ */
 export function candidatesFor(group: RouteGroup, trial: RouteTrial): readonly Comparison[] {
   const plays = playsFor(group, trial);
   const fitting = plays.filter((clean) => explainsResponses(group, trial, clean));

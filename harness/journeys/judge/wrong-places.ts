@@ -1,16 +1,19 @@
-/** All that fails a trial, in words that stay the same from run to run. They have no column, value, or count. */
+/**
+ * Summarizes a failure in labels such as `orders: extra`.
+ * They omit columns, values, and counts, so they are stable between runs.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { RESPONSE, wrongAt } from "../../model/run/wrong-place.ts";
 import type { Assessment } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 
-/** Sorted. Empty: nothing fails it. */
+/** Returns sorted labels for everything that fails the trial, or an empty list if nothing does. */
 export function wrongPlacesOf({ differences, response }: Assessment): string[] {
   const failing = differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
   const ofState = [...grouped(failing, ({ change }) => change.place)].map(([place, all]) =>
     wrongAt(place, all.some(isSurplus) ? "extra" : "missing"),
   );
-  // Beside a wrong state, it depends on timing whether too many requests succeed.
+  // Omit "too many successes" if the state is wrong too, because that label depends on timing.
   const counts = response?.level === "failure" && (response.kind !== "extra-effect" || ofState.length === 0);
   return [...ofState.sort(), ...(counts ? [wrongAt(RESPONSE, response.kind)] : [])];
 }

@@ -1,4 +1,4 @@
-/** What the clients of a trial were told, where no clean sequence tells them that. */
+/** Finds responses in a trial that no fault-free baseline would give. */
 
 import type { ReadResponse } from "../../model/run/route-facts.ts";
 import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
@@ -11,7 +11,7 @@ import type { Comparison } from "./violation.ts";
 
 export interface WrongResponse extends Finding, Weight {}
 
-/** `isRight`: no difference of the state is a failure. */
+/** Finds and rates a wrong response in the trial. `isRight` tells whether the stored state is acceptable. */
 export function wrongResponseIn(comparison: Comparison, isRight: boolean): WrongResponse | null {
   const finding = findingIn(comparison, isRight);
   return (
@@ -56,7 +56,7 @@ function brokenPromise({ trial: { end } }: Comparison): Finding | null {
 function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Finding | null {
   const refusal = { told: "refusal-after-failure", expected: "a success for a retry" } as const;
   if (isRight && countOf(clean, group.name, ["success"]) > 0) {
-    // That is how this route says "already done".
+    // A normal retry gets the same status, so this refusal is how the route says "already done".
     if (trial.end.responses.at(-1)?.status === group.facts.repeat?.status) return null;
     const actual = "the work is done, but no retry is told so";
     return { ...refusal, kind: "refused-despite-effect", work: "equal", actual };
@@ -69,7 +69,10 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
   };
 }
 
-/** A field counts if a plain repeat has it too: a replay may be shorter than the first response. */
+/**
+ * Detects two successes for one idempotency key with different ids.
+ * Only fields that a normal replay includes are compared, since a replay may be shorter.
+ */
 function otherResults({ group, trial }: Comparison): Finding | null {
   const { name, facts } = group;
   if (facts.onceBy[name] === undefined || facts.onceBy[name] === "event") return null;
@@ -89,7 +92,10 @@ function otherResults({ group, trial }: Comparison): Finding | null {
   };
 }
 
-/** Only where the request meets nothing but its own duplicates, because a replay may show what another request has changed. */
+/**
+ * Detects a replay with a different amount.
+ * Trials with other requests are skipped, because a replay may rightly reflect their changes.
+ */
 function otherAmount({ group, trial }: Comparison): Finding | null {
   const { name } = group;
   if (trial.sent.some((member) => member !== name)) return null;
@@ -112,7 +118,10 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
   };
 }
 
-/** The route replays its other retries, so this refusal does not mean "already done". */
+/**
+ * Detects a refused retry of the request that used up a limit.
+ * The route normally replays retries, so the refusal cannot mean "already done".
+ */
 function refusedAtLimit({ group, trial: { end } }: Comparison): Finding | null {
   if (end.identity?.name !== RETRY_AT_LIMIT.name || group.facts.repeat?.effect === "refused") return null;
   const [first, retry] = end.responses;

@@ -1,4 +1,4 @@
-/** The words and the identity of a trial that `fuzz` has composed. */
+/** Builds the description and the stable name of a trial that the fuzzer has generated. */
 import { expiredPauses, type GeneratedPlan, type GeneratedStep } from "../../model/run/generated-plan.ts";
 import { pointInWords } from "../../model/run/handler-words.ts";
 import type { TrialIdentity } from "../../model/run/trial-identity.ts";
@@ -7,7 +7,7 @@ import { membersIn, trialOf, worded } from "../../plan/trials/trial-steps.ts";
 export function generatedTrial(steps: readonly GeneratedStep[]): GeneratedPlan {
   const paused = steps.filter(({ pausesAt }) => pausesAt).length;
   const ending = paused === 0 ? [] : [paused === 1 ? "the paused request goes on" : "the paused requests go on"];
-  // A request that has lost its lease may fail too, and its client must then retry.
+  // A time skip counts as a fault, because a request whose lease has expired may fail, and its client must then retry.
   const kind = steps.some((step) => step.do === "fail" || step.afterMs) ? "fault" : "interleaving";
   return { kind, ...worded([...steps.map(phraseOf), ...ending]), steps, isGenerated: true };
 }

@@ -9,7 +9,7 @@ const at = { kind: "write", place: "orders", nth: 2, statement: { name: "insert 
 const race = (step: ObjectStep) => trialOf("interleaving", [step]);
 const variation = (words: string) => sequenceTrial("variation", [PAY, `${PAY} ${words}`]);
 
-// Files of known failures have these names.
+// Users' known-failures files contain these trial names, so the names must never change.
 test.each<[string, TrialPlan]>([
   ["a repeat", sequenceTrial("repeat", [PAY, PAY])],
   ["a repeat after POST /ship", sequenceTrial("repeat", [PAY], { start: { after: "POST /ship #3" } })],

@@ -1,4 +1,7 @@
-/** The name by which known failures tell a trial from the others. Unlike the words of a plan, these names never change. */
+/**
+ * Gives each trial the name that identifies it in a known-failures file.
+ * Unlike a trial's description, this name never changes between releases.
+ */
 
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";

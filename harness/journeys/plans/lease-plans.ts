@@ -1,17 +1,24 @@
-/** The owner of a lease or a lock is held until it expires. A duplicate or the next poll takes over, and then both go on. */
+/**
+ * Plans trials that pause the holder of a lease or lock until it expires.
+ * A duplicate or another worker takes over, and then the holder resumes.
+ */
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
 import type { Handler, ObservedStep } from "./route-plans.ts";
 
 const POINTS_MAX = { quick: 3, whole: 12 };
 
-/** `isLate`: the lease is that of its job, and not that of the request. */
+/**
+ * Lists the breakpoints at which a lease can expire: in the background job if `isLate` is set,
+ * and otherwise in the request.
+ */
 export function leasePoints({ points: all }: Handler, isLate: boolean, isQuick: boolean): readonly ObservedStep[] {
   const points = all.filter(({ at }) => Boolean(at.isLate) === isLate);
   const held = points.filter(
     ({ at }, index) => at.statement && !at.isImplicit && canExpire(points.slice(0, index), points[0]?.claimed),
   );
-  // Before its first step, the owner has read nothing. Before an effect, it has passed all of its checks.
+  // Pause at the first step, where the holder has read nothing yet, and before each write or call,
+  // where it has passed its checks.
   const chosen = held.filter(({ at }, index) => index === 0 || at.kind === "write" || at.kind === "call");
   return chosen.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]);
 }
@@ -20,12 +27,18 @@ export function leaseTrial(member: string, { at }: ObservedStep, pauseMs: number
   return trialOf("interleaving", [{ do: "overtake", members: at.isLate ? [member] : [member, member], at, pauseMs }]);
 }
 
-/** The former owner fails after its successor has finished. It must not release the key, or undo that work. */
+/**
+ * Plans a trial in which the old lease holder fails after its successor has finished.
+ * It must not release the key or undo that work.
+ */
 export function lateFailureTrial(member: string, { at }: ObservedStep, pauseMs: number): TrialPlan {
   return trialOf("interleaving", [{ do: "overtake", members: [member, member], at, pauseMs, thenFails: true }]);
 }
 
-/** The duplicate has seen an expired lease, and waits before its takeover. The former owner finishes meanwhile. */
+/**
+ * Plans a trial in which a duplicate sees an expired lease, and pauses before it takes over.
+ * The old holder finishes meanwhile.
+ */
 export function lateTakeoverTrial(
   member: string,
   { at }: ObservedStep,
@@ -37,7 +50,10 @@ export function lateTakeoverTrial(
   ]);
 }
 
-/** These steps have committed what may be a claim. It cannot be made older while their transaction locks its table. */
+/**
+ * Whether the steps so far have committed a row that may be a lease.
+ * Its table must be unlocked, or its timestamps cannot be moved back.
+ */
 function canExpire(before: readonly ObservedStep[], claimed: readonly string[] = []): boolean {
   const committed = [...claimed, ...before.flatMap(({ commits = [] }) => commits)];
   const open = before.slice(before.findLastIndex(({ at }) => at.kind === "commit") + 1);

@@ -1,25 +1,28 @@
-/** The trials of one recorded request, from the statements and calls of its clean play. Nothing here is random. */
+/** Plans the trials of one recorded request from the statements and calls observed in its baseline. Nothing here is random. */
 import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { inTurn, trialOf } from "../../plan/trials/trial-steps.ts";
 
-/** A long request keeps an even sample of each kind of point. */
+/** Limits the breakpoints of each kind (write, commit, call). A request with more gets an evenly spaced sample. */
 const POINTS_MAX = { quick: 10, whole: 40 };
-/** Without statements to hold, only bursts find a race. */
+/**
+ * The rounds of concurrent duplicates.
+ * More are needed if no statement can be paused, because then only chance finds a race.
+ */
 const BURSTS = { beside: 2, alone: 8 };
 
 export interface ObservedStep {
   readonly at: HandlerPoint;
-  /** What it reads or writes. `*` stands for any table. */
+  /** The tables that the step reads or writes. `*` stands for any table. */
   readonly tables: readonly string[];
-  /** It commits, or has an effect at a dependency. */
+  /** Whether the step commits, or has an effect at an external service. */
   readonly isDurable: boolean;
-  /** The tables whose changes it commits. */
+  /** The tables whose changes this step commits. */
   readonly commits?: readonly string[] | undefined;
-  /** Its transaction is still open, and now holds a lock on these tables. */
+  /** Whether the step locks rows in `tables`, and its transaction stays open. */
   readonly isLocking?: boolean;
-  /** Only for a step of a job: the tables in which its poll has committed a claim. */
+  /** For a step of a background job: the tables that the worker wrote and committed when it claimed the job. */
   readonly claimed?: readonly string[];
-  /** It can wait for a lock, so a real server can end it with a deadlock. */
+  /** Whether the statement can wait for a lock, so that a real database could abort it with a deadlock. */
   readonly mayDeadlock?: boolean;
 }
 
@@ -30,9 +33,12 @@ export interface Handler {
 
 interface KillFacts {
   readonly isOnce: boolean;
-  /** After so many effects an error has left what a kill would, which saves that restart. */
+  /**
+   * The counts of completed effects at which an injected error has already stopped the request.
+   * A kill there would leave the same state, so `--quick` skips it.
+   */
   readonly stops: ReadonlySet<number>;
-  /** The logs and caches of the request. A kill leaves the same effects before and after their commit. */
+  /** The request's log and cache tables. A kill leaves the same business effects before and after a commit of only these. */
   readonly records: readonly string[];
 }
 
@@ -44,8 +50,8 @@ export function burstTrials({ member, points }: Handler, other = member): readon
 }
 
 /**
- * The other request runs while this one waits. A quick run holds it only after a step that the other one can notice or
- * spoil, since the holds up to the next such step give the same interleaving.
+ * Plans trials that pause `held` at a breakpoint while `other` runs. `--quick` pauses only after steps that commit or
+ * conflict with `other`, because the remaining breakpoints give equivalent interleavings.
  */
 export function heldTrials(held: Handler, other: Handler, isQuick: boolean): readonly TrialPlan[] {
   const members = [held.member, other.member];
@@ -63,20 +69,24 @@ export function heldTrials(held: Handler, other: Handler, isQuick: boolean): rea
   return steps.map((step) => trialOf("interleaving", [step]));
 }
 
-/** The next poll, also that of another process, comes while the job or the request waits. */
+/** Plans trials that pause a request or its background job while a worker, possibly in another process, polls for work. */
 export function jobRaces({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
   const [first, ...late] = points.filter(({ at }) => at.isLate && !at.isImplicit);
-  // A job may also take what the request has committed, and is about to send itself.
+  // Also pause before the request's own calls: a worker may pick up a committed row that the request is about to send
+  // itself.
   const calls = afterFirstEffect(points).filter(({ at }) => at.kind === "call");
   const chosen = new Set([...(first ? [first] : []), ...calls, ...(isQuick ? [] : sampled(late, isQuick))]);
   return [...chosen].map(({ at }) => trialOf("interleaving", [{ do: "overtake", members: [member], at }]));
 }
 
-/** The job of one request has read what the job of another one writes. It waits while that request and its job run. */
+/**
+ * Plans races between the background jobs of two requests.
+ * One job pauses after it reads a table that the other job writes.
+ */
 export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): readonly TrialPlan[] {
   const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement && !at.isImplicit);
   const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
-  // The commands of a queue name no table.
+  // Skip reads of an unknown table (`*`), such as the commands of a Redis job queue.
   const isCheck = (one: ObservedStep): boolean =>
     one.at.kind === "read" && !one.tables.includes("*") && conflicts(one, theirs);
   const chosen = ours.flatMap((one, index) => (isCheck(one) ? (ours[index + 1] ?? []) : []));
@@ -88,23 +98,29 @@ export function twoJobTrials(held: Handler, other: Handler, isQuick: boolean): r
 export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
   const isWorthLostReply = (at: HandlerPoint): boolean => at.kind === "call" || !isQuick;
   const sample = sampled(points, isQuick);
-  // However long the request is, each table that it writes and each route that it calls gets an error.
+  // In addition to the sample, inject an error at the first write to each table and at the first call to each endpoint.
   const chosen = points.filter((one) => sample.includes(one) || (one.at.kind !== "read" && (one.at.nth ?? 1) === 1));
   const faults = chosen.flatMap(({ at, isDurable }): readonly HandlerFault[] => [
-    // The scripts of a queue are not the code of the service.
+    // Skip implicit commits, and a job's Redis `eval` scripts, which belong to the queue library and not to the service.
     ...(at.isImplicit || (at.isLate && at.statement?.name === "eval") ? [] : [errorAt(at)]),
     ...(isDurable && at.statement && isWorthLostReply(at) ? [{ id: "reply-lost", at } as const] : []),
   ]);
   return faults.map((fault) => faultTrial(member, fault));
 }
 
-/** The part of `errorTrials` that a quick run gives only to a request which promises to count once. */
+/**
+ * Plans trials that drop the database's reply to a commit.
+ * `errorTrials` omits these under `--quick`, where only requests that must be idempotent get them.
+ */
 export function lostCommitTrials({ member, points }: Handler): readonly TrialPlan[] {
   const commits = points.filter(({ at, isDurable }) => isDurable && at.statement && at.kind !== "call");
   return sampled(commits, true).map(({ at }) => faultTrial(member, { id: "reply-lost", at }));
 }
 
-/** A duplicate gets a success while the first request waits, and then the first one fails. */
+/**
+ * Plans trials in which a duplicate arrives while the first request is paused, and the first then fails.
+ * A success for the duplicate may be premature.
+ */
 export function earlySuccessTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
   const chosen = afterFirstEffect(points).filter(({ at }) => at.statement && !at.isLate && !at.isImplicit);
   return sampled(chosen, isQuick).map(({ at }) =>
@@ -117,8 +133,9 @@ export function lostResponseTrial(member: string): TrialPlan {
 }
 
 /**
- * A kill leaves the same anywhere between two effects. Before the first one it leaves nothing, unless the response is
- * out. After the last one it is a lost response, which matters to a request that promises to count once.
+ * Plans trials that kill the process. One kill between two commits or calls is enough, because any moment there leaves
+ * the same state. A kill before the first one matters only if the response was already sent. A kill after the last one
+ * acts as a lost response, which matters if the request must be idempotent.
  */
 export function killTrials(
   { member, points }: Handler,
@@ -139,7 +156,7 @@ export function killTrials(
   const after = effects.slice(-1).filter(({ at }) => !isQuick || at.kind === "call" || needsOneKill);
   return [
     ...before.map(({ at }) => faultTrial(member, { id: "kill", at, isAfter: false })),
-    // The retry of a job may exist only in the memory of its process.
+    // Fail a job's call and then kill the process, because the scheduled retry may exist only in memory.
     ...effects.flatMap(({ at }) =>
       at.isLate && at.kind === "call" ? faultTrial(member, { id: "call-failed", at, thenKills: true }) : [],
     ),
@@ -159,7 +176,7 @@ export function afterFirstEffect(points: readonly ObservedStep[]): readonly Obse
   return points.filter((_, index) => points.slice(0, index).some(({ isDurable }) => isDurable));
 }
 
-/** One of the two writes a table that the other one uses. */
+/** Whether this step and the other request use a common table, and at least one of them writes it. */
 export function conflicts({ at, tables }: ObservedStep, other: Handler): boolean {
   const theirs = other.points.flatMap((one) => (at.kind === "write" || one.at.kind === "write" ? one.tables : []));
   return tables.some((table) => table === "*" || theirs.includes("*") || theirs.includes(table));
@@ -173,7 +190,10 @@ export function faultTrial(member: string, fault: HandlerFault): TrialPlan {
   return trialOf("fault", [{ do: "fail", member, fault }]);
 }
 
-/** The first two turns of a loop and its last one stand for the others. */
+/**
+ * Picks an evenly spaced sample of breakpoints.
+ * Of a statement in a loop, only the first two iterations and the last are candidates.
+ */
 export function sampled(all: readonly ObservedStep[], isQuick: boolean): readonly ObservedStep[] {
   const most = POINTS_MAX[isQuick ? "quick" : "whole"];
   const isLastTurn = (one: ObservedStep) =>

@@ -1,4 +1,7 @@
-/** Plays the trials of a recipe. Its requests are found by their names, because each recording has other ids. */
+/**
+ * Reruns the saved trials of a failure for `idemproof again`.
+ * Requests are matched by name, because ids differ between recordings.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -17,9 +20,9 @@ import { recoverByRestarts } from "./schedule/restart-recovery.ts";
 import { secondOperationPlans } from "./second-operation.ts";
 import { prepareSeries } from "./series.ts";
 
-/** For `again --keep`. */
+/** The run context of `idemproof again --keep`, which leaves the service running for inspection. */
 export interface KeptStage extends Stage {
-  /** Called while the stores have the end of the trial. The checkpoints are kept until it resolves. */
+  /** Called while the stores hold the trial's final state. The checkpoints are kept until the promise resolves. */
   readonly keep?: (playAgain: () => Promise<void>) => Promise<void>;
 }
 
@@ -37,13 +40,14 @@ export async function playRecipe(
     for (const plan of trials) await run.confirm(plan);
     return;
   }
-  // Clean plays follow a failure only while it is new. The copy is not shown.
+  // The first run of a failing trial is followed by baseline runs, which overwrite its final state.
+  // So run a throwaway copy first.
   await tryAll(run, structuredClone(trials));
   await tryAll(run, trials);
   await keep(() => tryAll(run, trials));
 }
 
-/** Finds the checkpoints and the other requests of the trials. */
+/** Recreates the checkpoints and the additional requests that the saved trials refer to. */
 async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { request, run, all } = route;
   const known = [

@@ -1,4 +1,4 @@
-/** A job that has ended must stay so when its lease runs out. Otherwise time alone makes a duplicate. */
+/** Checks that a finished background job does not run again when its lease expires. */
 
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
@@ -12,7 +12,7 @@ export const tryFinishedJob: Phase = async ({ run }, { triesJob }) => {
   if (!triesJob || !points.some(({ claimed }) => claimed)) return;
   const agedMs = AGES_MS.lease;
   const [once, later] = [trial.end.changes, (await plays.of([name], {}, { agedMs })).trial.end.changes];
-  // A reminder or a timeout is other work. Only the same row, call, or amount once more is a sign of a second run.
+  // A reminder or a timeout may rightly write later. Only a duplicated row, call, or amount suggests that the job ran twice.
   const isCopy = ({ side, change }: StateDifference): boolean =>
     side === "extra" && once.some((one) => plays.isEqual([one], [change]));
   if (!plays.differences(later, once).some((one) => isCopy(one) || isDoubled(one))) return;

@@ -1,4 +1,7 @@
-/** The lines of code for the question whether a repeat may run again. No trial fails there, so it needs a play of its own. */
+/**
+ * Finds the service's source lines that a repeated request executes again.
+ * The report shows them when it asks the user whether that is intended.
+ */
 
 import { until } from "../../environment/until.ts";
 import { routeAt } from "../../model/run/outbound.ts";
@@ -15,7 +18,7 @@ import { takeSteps } from "../play/steps/play-steps.ts";
 
 const LOOK_EVERY_MS = 15;
 
-/** Plays the repeat with the line hook, if it raises the question. That play is not judged. */
+/** Sends the request twice with source-line tracing, if the report will ask about its repeat. This run is not judged. */
 export async function noteRepeatLines(run: RouteRun): Promise<void> {
   const { plays, name } = run;
   const { target, quietMs } = plays;

@@ -1,4 +1,4 @@
-/** The trials of a request that promises to count once: a late repeat, and its key on other requests. */
+/** Trials for requests that must take effect only once: late retries, and reuse of the idempotency key by other requests. */
 
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
@@ -7,14 +7,14 @@ import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
 import { sharesRow } from "./pair-trials.ts";
 
-/** A long suite has hundreds of later requests. */
+/** Limits the later requests after which a retry is sent, because a large test suite has hundreds. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
 const NO_OWN_KEY = "the client chooses no key";
 
-/** The repeat comes after the request's own jobs, after later requests, and at the end of the journey. */
+/** Retries the request after its background jobs, after later requests, and at the end of the recorded test. */
 export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const { request, run } = route;
-  // A later checkpoint lacks what the process has remembered.
+  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
   if (request.onceBy === undefined || run.plays.restoring.restarts) return;
   const later = laterThan(route).filter(({ changes }) => changes.length > 0);
   const near = later
@@ -57,7 +57,7 @@ export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   if (!run.hasFailed("repeat")) await tryAll(run, await secondCredentialPlans(route));
 }
 
-/** Makes the requests and the checkpoints of these phases, until the route has all `members`. */
+/** Recreates the request variants and checkpoints of the key-reuse trials, until every request named in `members` exists. */
 export async function prepareKeyTrials(route: JourneyRoute, members: readonly string[]): Promise<void> {
   const planners = [
     usedKeyPlans,

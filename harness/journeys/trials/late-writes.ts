@@ -1,6 +1,7 @@
 /**
- * Traces a write that came after its trial had ended. It plays half of the suspected trials again and waits, until one is
- * left. That trial then runs with a wait at its end, so the judge sees the write where it belongs.
+ * Finds the trial that caused a delayed write, which arrived after that trial had ended. It bisects the recent trials
+ * by rerunning them and waiting. The remaining trial then runs with a final wait, so that its result includes the
+ * write.
  */
 import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
 import { endingWith } from "../../plan/trials/trial-steps.ts";
@@ -10,7 +11,7 @@ import { isWrong } from "../play/ending/ending.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
 
-/** A timer may fire this much later than it did before. */
+/** Extra waiting time, because a timer in the service may fire later than it did the first time. */
 const MARGIN_MS = 500;
 const WAIT_MS_MAX = 10_000;
 
@@ -18,14 +19,14 @@ interface Suspect extends EndedTrial {
   readonly run: RouteRun;
 }
 
-/** Gives the timers of the last trials time to fire, before a kill or the end of the run removes them. */
+/** Waits for timers that recent trials started in the service, before a kill or the end of the run cancels them. */
 export async function awaitLateWrites(run: RouteRun): Promise<void> {
   const fromMs = Date.now();
   const wrong = await wrongAfterWait(run, LATE_WRITE_MS);
   run.plays.target.strays.noteObservation({ route: run.name, wrong, atMs: Date.now() }, fromMs);
 }
 
-/** `runs`: the routes of this environment that still play clean. */
+/** Finds the cause of each delayed write seen so far. `runs` lists the routes whose recorded requests still work. */
 export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
   const { strays } = run.plays.target;
   for (const observation of strays.observations.splice(0)) {
@@ -38,7 +39,7 @@ export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]):
   }
 }
 
-/** False: no cause was found. */
+/** Bisects the suspected trials to find the cause of one delayed write. Returns false if no cause was found. */
 async function trace(observation: Observation, witness: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
   const { wrong, atMs, victim } = observation;
   const { tools, target } = witness.plays;
@@ -74,12 +75,13 @@ async function trace(observation: Observation, witness: RouteRun, runs: readonly
         `, and a wait of ${seconds} s`,
       ),
     );
-    // A correct service may retry its work late, which does harm only on the checkpoint of another play.
+    // The write is explained even if its trial passes: a correct service may retry late,
+    // and so write into the next trial's state.
     if ((played && isWrong(played.review)) || (await shows(suspects))) return true;
   }
   const isEffect = (one: string) =>
     isExtra(one) && !target.noise.mayBeOfTimer({ kind: "insert", place: placeOfWrong(one), cells: {} });
-  // The scorecard already has the trial of a victim.
+  // If the delayed write spoiled a trial (`victim`), the scorecard already shows that trial and needs no further entry.
   if (victim === undefined && wrong.some(isEffect))
     witness.noteGap(
       situation,
@@ -89,7 +91,7 @@ async function trace(observation: Observation, witness: RouteRun, runs: readonly
   return false;
 }
 
-/** Plays the trials without recording them, and resolves to all that was wrong during them or after them. */
+/** Reruns the suspected trials without recording them, and returns the unexpected writes seen during or after them. */
 async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitMs: number): Promise<readonly string[]> {
   const { strays } = witness.plays.target;
   const wrong: string[] = [];
@@ -105,7 +107,7 @@ async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitM
   return [...wrong, ...strays.observations.splice(0).flatMap((one) => one.wrong)];
 }
 
-/** A late write may need the rows of a request, so the wait follows a clean one. */
+/** Sends one normal request, waits, and returns the unexpected writes. A delayed write may depend on that request's rows. */
 async function wrongAfterWait({ name, plays, player }: RouteRun, waitMs: number): Promise<readonly string[]> {
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   await player.awaitTimers(waitMs);

@@ -1,4 +1,4 @@
-/** Lets the lease or the lock of a request, and then that of its job, expire while its owner is held. */
+/** Trials that pause a request or its background job until its lease or lock has expired. */
 
 import { lateFailureTrial, lateTakeoverTrial, leasePoints, leaseTrial } from "../plans/lease-plans.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
@@ -10,7 +10,7 @@ import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
 
-/** Stored times age in whole seconds. */
+/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
 const AFTER_LEASE_MS = 1_000;
 const OF_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
 
@@ -47,18 +47,24 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
   if (safeMs !== undefined && failing[0] && !run.hasFailed("lease")) await tryLateTakeover(run, failing[0], safeMs);
 };
 
-/** A takeover is the first write of a duplicate that no clean play has. It must check again that the work is not done. */
+/**
+ * Pauses a duplicate just before it takes over an expired lease, and lets the original request finish.
+ * The takeover must then notice that the work is done.
+ */
 async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: number): Promise<void> {
   const { name, plays } = run;
   const usual = (await handlerOf(run, name)).points.map(({ at }) => at.statement?.name);
   await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
   const writes = plays.target.gate.observed.filter(({ at }) => at.kind === "write" && !at.isLate);
   const takeover = writes.find(({ at }) => !usual.includes(at.statement?.name));
-  // That write may be one of the former owner, or of a sweep.
+  // The breakpoint is a guess, because the observed write may belong to the original request or to a background job.
   if (takeover) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
 }
 
-/** A service may keep its keys only for minutes. A repeat after that is a new request, and no duplicate. */
+/**
+ * Finds the longest pause after which the service still remembers the idempotency key.
+ * After a longer one, a retry rightly counts as a new request.
+ */
 async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promise<number | undefined> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again") return pauses[0];
@@ -72,7 +78,7 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
     await plays.lookBeforeJobs(play);
     const twice = (await plays.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;
-    // A job that has not ended yet leaves less than a clean play, and that is no second effect.
+    // Only extra writes show a second execution. Missing writes may come from a background job that has not finished.
     const [group, trial] = [run.record(), play.record()];
     const runsAgain = run.judge.runsAgain(group, trial) && run.judge.review(group, trial).hasSurplus;
     if (hasSameReading && !runsAgain) return ms;

@@ -11,12 +11,18 @@ import { makerOf, shareState } from "./requests/further-objects.ts";
 import { hasUsualSize, raisedAmountsOf } from "./requests/raised-amounts.ts";
 import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "./series.ts";
 
-/** A limit that lies further away needs a larger amount. */
+/**
+ * How many requests are sent to reach a business limit, such as an empty balance.
+ * If that is too few, the amount is raised.
+ */
 const REPEATS_MAX = { quick: 12, whole: 50 };
 
 export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, route.request, {}, extent);
 
-/** The first request makes a row, such as the invoice of the month. Only later ones can lose an update of it. */
+/**
+ * Races two requests after a first one has created their shared row, such as a monthly invoice.
+ * Only then can an update be lost.
+ */
 export const tryLaterRace: Phase = async (route, extent) => {
   const { run } = route;
   const first = (await run.plays.of([run.name])).trial.end.changes;
@@ -32,7 +38,7 @@ export const tryLaterRace: Phase = async (route, extent) => {
     await raceAfter(route, series, start, extent);
 };
 
-/** An order is paid only once, but two orders may be paid from one wallet. */
+/** Races requests on two objects that share state, such as two orders that are paid from one wallet. */
 export const tryOtherObjects: Phase = async (route, extent) => {
   const { facts, plays } = route.run;
   if (facts.repeat?.effect === "runs-again" || plays.restoring.restarts) return;
@@ -42,7 +48,10 @@ export const tryOtherObjects: Phase = async (route, extent) => {
   await raceForLast(route, maker.request, { objects: mostOf(extent) }, extent);
 };
 
-/** `withAmount`: the request whose numbers are raised, if no repeat is refused. */
+/**
+ * Repeats the request until a limit leaves room for one more, and then races two.
+ * If no limit is reached, it raises the amounts in `withAmount`.
+ */
 async function raceForLast(
   route: JourneyRoute,
   withAmount: JourneyRequest,
@@ -52,7 +61,7 @@ async function raceForLast(
   const findsLimit = async (tried: SeriesKind): Promise<boolean> => {
     const series = await seriesOf(route, tried);
     const repeats = series ? (await acceptedOf(route, series, mostOf(extent))) - 1 : -1;
-    // With one place for the recorded amount, the earlier races were for it.
+    // If the limit allows only one request with the recorded amount, other trials already cover that race.
     if (series && repeats < Infinity && repeats >= (tried.raised ? 0 : 1))
       await raceAfter(route, series, { ...tried, repeats }, extent);
     return repeats < Infinity;
@@ -68,13 +77,16 @@ async function raceForLast(
   for await (const raised of raisedAmountsOf(withAmount, fits)) if (await findsLimit({ ...kind, raised })) return;
 }
 
-/** At one of these places. A record of keys does not count. */
+/**
+ * Whether the request may both read and write a table that `isWanted` accepts.
+ * Logs, caches, and idempotency-key tables do not count.
+ */
 async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string) => boolean): Promise<boolean> {
   const { points, trial } = await run.plays.of([run.name]);
   const { records } = run;
   const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
   const reads = points.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
-  // No proxy observes the reads of SQLite, and those of Redis name no table.
+  // Assume a read if reads cannot be attributed: SQLite statements are not observed, and Redis commands name no table.
   const isUnknown = !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE);
   return places.some((place) => isUnknown || reads.includes(baseNameOf(place)));
 }

@@ -1,6 +1,6 @@
 /**
- * A service that asks its provider before it calls again does so only after a fault, so no clean play has that lookup.
- * These trials disturb it: the lookup fails, or the provider has the object of another user with the same key.
+ * After a fault, a service may ask its provider whether a call went through before it calls again.
+ * These trials test that lookup: it fails, or it finds another user's object with the same idempotency key.
  */
 import { routeAt } from "../../model/run/outbound.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
@@ -19,20 +19,20 @@ export const tryLookups: Phase = async (route) => {
     calls.some(({ dependency, result }) => result === "read" && dependency === routeAt(place).dependency);
   for (const at of (await callsOf(route)).filter(isAsked)) {
     const plans = await failedLookups(route, at);
-    // A sweep of the service may take the key over before the retry does.
+    // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
     for (const plan of plans) await run.try(plan, { isGuess: run.plays.target.polls.size > 0 });
     if (plans.length > 0) await tryAll(run, await ofOtherUser(route, at));
   }
 };
 
-/** Those of a request that counts once. */
+/** Lists the outgoing calls that the request makes before it responds. Empty if the route is not idempotent. */
 async function callsOf({ run: { plays, name, facts } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
   if (facts.repeat?.effect === "runs-again") return [];
   const { points } = await plays.of([name]);
   return points.flatMap(({ at }) => (at.kind === "call" && !at.isLate && at.statement?.nth === 1 ? at : []));
 }
 
-/** The reply to the call is lost, the key becomes free, and then a lookup of the retry fails. */
+/** Plans trials in which the reply to a call is lost, the lease expires, and then the retry's status lookup fails. */
 async function failedLookups({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
   const lost = failing(name, { id: "reply-lost", at });
   for (const agedMs of [AGES_MS.lease, AGES_MS.claim]) {
@@ -57,11 +57,14 @@ async function failedLookups({ run: { plays, name } }: JourneyRoute, at: Handler
   return [];
 }
 
-/** The call of a second user with the same key fails. The lookup of the retry must not find the first user's object. */
+/**
+ * Plans a trial in which a second user sends the same key, and the outgoing call fails.
+ * The retry's lookup must not find the first user's object.
+ */
 async function ofOtherUser(route: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
   const { request, run, all } = route;
   if (request.key === undefined || isShared(route, "caller") || run.hasFailed("other-user")) return [];
-  // A later checkpoint lacks what the process has remembered.
+  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
   if (run.plays.restoring.restarts) return [];
   const from = { story: `after ${request.name}`, start: { after: request.name } };
   run.plays.checkpoints.set(from.story, request.after);

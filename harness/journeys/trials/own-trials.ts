@@ -1,4 +1,7 @@
-/** The trials in which a request meets only itself, its jobs, and faults. */
+/**
+ * The trials that need only one recorded request: retries, concurrent duplicates, races with its background jobs,
+ * and faults.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
@@ -24,17 +27,17 @@ import { isInJob } from "../play/findings.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 
-/** For a quick run of a route that needs a restart before each play. */
+/** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;
 const REPEATS_AFTER_SURPLUS = 6;
 
 export interface Extent {
   readonly isQuick: boolean;
-  /** A quick run tests a job once, however many routes start it. */
+  /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
   readonly triesJob: boolean;
 }
 
-/** Learns what a repeat does. */
+/** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
 export async function learnRepeat(run: RouteRun): Promise<void> {
   const { plays, name } = run;
   await plays.of([]);
@@ -45,7 +48,7 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
   const isReplayed = callsOf(twice) > callsOf(once) && !again.some(({ change }) => change.kind === "call");
   const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
-  // Whatever was meant, an amount that is booked twice while the provider acts once is wrong.
+  // Booking an amount twice is always wrong if the provider deduplicated the call, so such a route must be idempotent.
   const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;
   if (booksReplayAgain && !plays.main.onceBy && !run.facts.answer)
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });
@@ -54,7 +57,7 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
 export async function tryRepeat(run: RouteRun): Promise<void> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
-  // If the clean play of the repeat has run again, one right trial does not clear it.
+  // If a retry has already executed twice in the baseline, one passing trial is not enough: the defect may be intermittent.
   for (let left = facts.repeat?.effect === "runs-again" ? REPEATS_AFTER_SURPLUS : 1; left > 0; left -= 1) {
     const played = await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
     if (played?.review.level !== "right") return;
@@ -63,7 +66,7 @@ export async function tryRepeat(run: RouteRun): Promise<void> {
 
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  // A job that races with itself would also do so while a duplicate arrives.
+  // Test the job against itself first. Otherwise a race between two workers would be blamed on the duplicate request.
   if (run.plays.target.polls.size > 0) await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), extent));
   await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
 }
@@ -82,7 +85,7 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
-  // They come last, so that a defect which a plain error shows too keeps that name in the known failures.
+  // Lost commit replies come last, so that a defect which a plain error also shows keeps its name in known-failures files.
   if (extent.isQuick && run.plays.main.onceBy) await tryAll(run, withoutTriedJobs(lostCommitTrials(handler), extent));
 }
 
@@ -110,7 +113,10 @@ export async function tryAll(run: RouteRun, plans: readonly TrialPlan[]): Promis
   for (const plan of plans) await run.try(plan);
 }
 
-/** A request that waits for a lock does so until the commit, so a quick run leaves out the other holds before it. */
+/**
+ * Runs trials that pause a request at a breakpoint.
+ * Once the other request blocks on a lock, `--quick` skips the breakpoints up to the commit, where it would block too.
+ */
 export async function tryHolds(run: RouteRun, plans: readonly TrialPlan[], { points }: Handler, { isQuick }: Extent) {
   let lockedUntil = -1;
   for (const plan of plans) {
@@ -123,13 +129,13 @@ export async function tryHolds(run: RouteRun, plans: readonly TrialPlan[], { poi
   }
 }
 
-/** No proxy observes SQLite, so a write there is known by what it does to its table. */
+/** Injects errors into SQLite writes. No proxy observes them, so each write is identified by its table and verb. */
 async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
   const writes = changes.flatMap(({ place, kind }) => {
     if (kind === "call" || isPattern(place)) return [];
-    // In a table without a key, a changed row looks like a deleted one and a new one.
+    // In a table without a primary key, an update looks like a delete plus an insert.
     const verbs = kind === "delete" && has(place, "insert") ? ([kind, "update"] as const) : [kind];
     return verbs.map((verb) => ({ place, verb }));
   });
@@ -152,7 +158,7 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler, {
   }
 }
 
-/** A trigger, a poll, or the file system may write a place that no statement of the request names. */
+/** Reports the writes at which no error could be injected, such as those of triggers, background jobs, or files. */
 async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const failed = run.trials.flatMap(({ fault }) => fault?.place ?? []);
@@ -171,14 +177,15 @@ function effectOf(run: RouteRun, { play, trial }: CleanPlay): RepeatEffect {
   if (trial.end.responses[1]?.reading !== "success") return "refused";
   const [first, second] = play.outcomes;
   const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
-  // A login writes only records, and writes all of them again.
+  // A login writes only sessions and logs, which the judge ignores.
+  // So twice as many writes also count as a second execution.
   const once = run.plays.trials[0]?.end.changes ?? [];
   const isDoubled = !run.plays.main.onceBy && trial.end.changes.length >= 2 * once.length;
   if (isDoubled || run.judge.runsAgain(run.record(), trial)) return "runs-again";
   return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
 }
 
-/** Equal for requests that start the same job. */
+/** Returns a signature of the request's background job, which is equal for requests that start the same job. */
 export async function jobOf(run: RouteRun): Promise<string> {
   const { points } = await handlerOf(run, run.name);
   return JSON.stringify(points.flatMap(({ at }) => (at.isLate ? at.statement?.name : [])));

@@ -1,4 +1,4 @@
-/** Races and orders that the test never made. The rows that two requests read and write choose the pairs. */
+/** Races and reorders pairs of recorded requests. The pairs are chosen by the rows that both requests read and write. */
 import { baseNameOf } from "../../model/run/writes.ts";
 import {
   afterFirstEffect,
@@ -18,9 +18,12 @@ import { siblingsOf } from "./requests/siblings.ts";
 import { isRefusedForSession } from "./requests/used-sessions.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 
-/** For each way to choose them. So the trials grow with the routes, and not with their square. */
+/**
+ * Limits the race partners of a route for each selection method,
+ * so that the number of trials grows linearly with the routes.
+ */
 const PARTNERS_MAX = { quick: 3, whole: 8 };
-/** A shorter value is also in the stores by chance. */
+/** The minimum length of a value that counts as an id. A shorter one could appear in the stores by chance. */
 const ID_CHARACTERS_MIN = 12;
 
 const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
@@ -44,7 +47,7 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     if (isAnnouncedBy(request, other)) await tryEarlyEvent(route, join(route, other), extent);
     else if ((await tryRace(route, other, extent)) && request.onceBy === "event") await tryLateEvent(route, other);
   }
-  // `routes` lacks those that `--route` and `--shard` leave out.
+  // Pick race partners from the whole recording, including the routes that `--route` and `--shard` exclude.
   const writers = route.all.filter(
     (one, at, all) => one.changes.length > 0 && all.findIndex(({ shape }) => shape === one.shape) === at,
   );
@@ -63,7 +66,10 @@ export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
   return [...rowsOf(one)].some((row) => rowsOf(other).has(row));
 }
 
-/** False: the other request needs a state that this checkpoint does not lead to. `isTwin`: it takes the same way. */
+/**
+ * Races the route's request with another one. Returns false if the other one cannot succeed from this checkpoint.
+ * `isTwin` means that both run the same code, so only one needs to be paused.
+ */
 async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Extent, isTwin = false): Promise<boolean> {
   const { run } = route;
   const { plays, name } = run;
@@ -91,7 +97,10 @@ async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Exten
   return true;
 }
 
-/** A webhook about a call cannot come before that call, but may come before its reply. */
+/**
+ * Delivers a provider's webhook early: after the outgoing call that triggers it,
+ * while the calling request is still running.
+ */
 async function tryEarlyEvent({ run }: JourneyRoute, event: string, extent: Extent): Promise<void> {
   const { plays, name } = run;
   const both = await plays.of([name, event]);
@@ -107,14 +116,17 @@ async function tryEarlyEvent({ run }: JourneyRoute, event: string, extent: Exten
   );
 }
 
-/** A sender may deliver an event for the first time after later requests, or after its next event. */
+/** Delivers a webhook out of order, after the request or event that followed it in the recording. */
 async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promise<void> {
   const alone = await run.plays.of([other.name]);
   if (other.onceBy !== "event" && (alone.play.open.length > 0 || alone.trial.end.changes.length === 0)) return;
   await run.try(sequenceTrial("order", [other.name, run.name], { expects: [[run.name, other.name]] }));
 }
 
-/** The event names an id that the stores have only since this request's call. */
+/**
+ * Whether the webhook `event` is about this request's outgoing call:
+ * it contains an id that first appeared during the request.
+ */
 function isAnnouncedBy(request: JourneyRequest, event: JourneyRequest): boolean {
   if (event.onceBy !== "event" || !request.changes.some(({ kind }) => kind === "call")) return false;
   const isNew = (value: string) =>
@@ -122,7 +134,10 @@ function isAnnouncedBy(request: JourneyRequest, event: JourneyRequest): boolean 
   return [...fieldsOf(event.request).values()].some(isNew);
 }
 
-/** An event or a repeat that wrote nothing in the recording may write if it comes early. */
+/**
+ * Scores how likely two requests are to conflict, from 0 to 4.
+ * A webhook or a retry that wrote nothing in the recording still scores, because it may write if it arrives earlier.
+ */
 function closeness(one: JourneyRequest, other: JourneyRequest): number {
   if (isAnnouncedBy(one, other)) return 4;
   if (other.changes.length === 0) return other.onceBy === "event" || other.route === one.route ? 2 : 0;

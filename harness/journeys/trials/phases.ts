@@ -1,16 +1,18 @@
 /**
- * A trial disturbs one recorded request in one way: it repeats it, races it, or injects a fault. Its plan is plain data, and
- * it expects nothing of its own, because the judge compares its end with clean sequences. A phase is one kind of trial.
+ * Lists the kinds of trials ("phases") in the order in which they run. A trial repeats one recorded request, races it,
+ * or injects a fault. It has no assertions, because the judge compares its result with fault-free baselines.
  *
- * Take the phase "errors" on `POST /orders`, whose clean play inserts an order, calls a provider, and commits.
+ * Take the phase "errors" on `POST /orders`, which inserts an order, calls a provider, and commits.
  *
- * 1. plans/route-plans.ts makes a plan for each of these points, such as "the call fails".
- * 2. own-trials.ts hands each plan to `run.try`, and `play/` does the rest.
+ * 1. route-plans.ts makes a plan for each of these steps, such as "the call fails".
+ * 2. own-trials.ts passes each plan to `run.try`, and `play/` executes it.
  *
- * This file lists the phases, the likeliest first. They form tiers. After the opening, schedule/ gives each route one phase
- * before any route gets the next, and cures a route that no longer plays clean before the next tier.
- * requests/ makes changed copies of a request, keys/ checks the promises of a contract, and life/ tests how a key ends.
- * To add a kind of trial, write a `Phase` and list it here.
+ * The phases that most often find defects come first, and are grouped into tiers. After the `OPENING` phases, schedule/
+ * runs one phase on all routes before it starts the next. Between tiers, it restarts the service or records again if a
+ * recorded request has stopped working.
+ *
+ * requests/ makes modified copies of a request, keys/ checks the contract, and life/ tests the expiry and release of
+ * idempotency keys. To add a kind of trial, write a `Phase` and list it here.
  */
 
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
@@ -33,18 +35,24 @@ import { trySecondOperation } from "./second-operation.ts";
 
 export interface ListedPhase {
   readonly title: string;
-  /** Its column in the scorecard. If it plays no trial, it says why with `run.noteGap`. */
+  /** The scorecard column of this phase. A phase that runs no trial must give the reason with `run.noteGap`. */
   readonly situation: SituationId;
   readonly play: Phase;
-  /** The scenarios that test operations in the same way. Their ids select it. Left out: it always runs. */
+  /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
   readonly scenarios?: readonly string[];
-  /** A quick run gives no other phase to a request whose writes could only give notes, or whose restarts take long. */
+  /**
+   * Runs the phase on every route. `--quick` skips the other phases for routes that write only logs or caches, and for
+   * installers and sign-ins that need slow restarts.
+   */
   readonly isBasic?: true;
-  /** Only the first environment has Toxiproxy, and the self-check plants its defects in the trials of that one. */
+  /**
+   * Keeps the phase out of the parallel copies of the service.
+   * Only the first environment has Toxiproxy, and only its trials feed the self-check.
+   */
   readonly needsFirstEnvironment?: true;
-  /** When all routes have had it, the run waits for writes that come after their trial. */
+  /** After all routes have finished this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
-  /** It comes last, because a restart ends the sessions that only the memory of the service holds. */
+  /** The phase restarts the service. It must run last, because a restart ends in-memory sessions. */
   readonly restarts?: true;
 }
 
@@ -53,7 +61,7 @@ interface Tier {
   readonly phases: readonly ListedPhase[];
 }
 
-/** A route gets these right after its clean plays. */
+/** The first phases, which run on each route as soon as its baseline is recorded. */
 export const OPENING: readonly ListedPhase[] = [
   {
     title: "repeats",
@@ -171,7 +179,8 @@ const ERRORS: readonly ListedPhase[] = [
     scenarios: ["disconnect-during-call", "client-disconnects"],
   },
   { title: "jobs that give up", situation: "errors", play: tryOutages, scenarios: ["late-calls-fail"] },
-  // The errors show which stored times must not age. The first environment has had the most time to observe a cleanup.
+  // Expiry follows the error trials, which reveal the timestamps that must not be moved.
+  // It uses the first environment, which has had the most time to observe a cleanup job.
   {
     title: "old keys",
     situation: "expiry",
@@ -212,7 +221,7 @@ export const TIERS: readonly Tier[] = [
   { title: "kills", phases: [KILLS, DATABASE_CRASHES] },
 ];
 
-/** With the earlier tiers, because a route may need them again. `tier`: from 0. */
+/** Returns the phases of this tier (counted from 0) and of all earlier tiers, which a route may still have to catch up on. */
 export function phasesUpTo(tier: number): readonly ListedPhase[] {
   return TIERS.slice(0, tier + 1).flatMap(({ phases }) => phases);
 }
@@ -223,7 +232,7 @@ export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice
   return scenarios === undefined || isChosen(scenarios, choice);
 }
 
-/** At most one sentence. */
+/** Describes the phases that `--only` or `--except` excludes, in one sentence. Empty if none is excluded. */
 export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
   const titles = (all: readonly { title: string }[]): string => all.map(({ title }) => title).join(", ");
   const left = PHASES.filter((one) => !isPhaseChosen(one, choice));
@@ -236,14 +245,17 @@ export function unchosenInWords(choice: ScenarioChoice | undefined): readonly st
   ];
 }
 
-/** They follow `--only` themselves. The history has their scenarios once, so one environment plays them. */
+/**
+ * Creates a phase for the contract checks, which apply `--only` themselves.
+ * They run in one environment, because the history may list each scenario only once.
+ */
 function keyChecks(withFaults: boolean): Omit<ListedPhase, "title" | "situation"> {
   return { play: (route) => route.keyChecks.play(route, { withFaults }), isBasic: true, needsFirstEnvironment: true };
 }
 
 export const NOT_BEGUN = "the run ended before its first trial";
 
-/** What a route has had, and what it lacks. Undefined: it has had all. */
+/** Describes which phases a route has finished and which it still lacks. Undefined if it has finished all. */
 export function gapInWords(done: ReadonlySet<string>): string | undefined {
   const isDone = ({ title }: ListedPhase): boolean => done.has(title);
   if (TIERS.every(({ phases }) => phases.every(isDone))) return undefined;

@@ -1,6 +1,7 @@
 /**
- * A retry after an error takes over the key, at once or when its lease has run out. A second retry races with the statements
- * of that takeover, which no clean play has. It also comes just before the effect, when the takeover must keep it out.
+ * Races two retries after an error. The first retry takes over the idempotency key, at once or when the lease has
+ * expired. The second arrives at each write of that takeover, and again just before the effect, where it must be locked
+ * out.
  */
 
 import { trialOf } from "../../plan/trials/trial-steps.ts";
@@ -40,14 +41,14 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
     ({ at: one }) => one.kind === "write" && !one.isLate && !usual.includes(one.statement?.name),
   );
   const race = { do: "overtake", members: [name, name], ...aged } as const;
-  // A takeover may spare a completed key, and still take one that is in progress.
+  // Try both timings, because a faulty takeover may respect a completed key and still steal one that is in progress.
   const atTakeover = own.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]).flatMap((one) => [
     { ...race, at: one.at },
     { ...race, at: one.at, untilPassed: true as const },
   ]);
   const isTakeover = aged !== undefined || own.length > 0;
   const atEffect = isTakeover && observed.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
-  // A sweep of the service may take an old key over before the retry does.
+  // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
   const isGuess = aged !== undefined && plays.target.polls.size > 0;
   for (const step of [...atTakeover, ...atEffect]) await run.try(trialOf("fault", [failing, step]), { isGuess });
 };

@@ -1,6 +1,6 @@
 /**
- * A second operation of the same user must not be taken for the first one, by the service or by its provider. A smoke test
- * seldom has two, so these trials make one from the recorded request.
+ * Checks that neither the service nor its provider mistakes a user's second operation for a retry of the first.
+ * A smoke test seldom has two, so the second is derived from the recorded request.
  */
 
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -21,7 +21,8 @@ export async function secondOperationPlans(route: JourneyRoute): Promise<readonl
   const { request, run } = route;
   const { name, plays } = run;
   const once = await plays.of([name]);
-  // An earlier request of the journey may have used its provider key. The first play does not wait for a call without effect.
+  // An earlier request may have sent the same idempotency key to the provider.
+  // Confirm that with a run that waits for background calls, which the first baseline may have missed.
   const isSuspect = plays.trials.some(({ end }) => end.mismatchedCalls);
   if (isSuspect && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls) return [planOf([name])];
   if (hasOwnKey(route)) return newKeyPlans(route, once);
@@ -36,9 +37,10 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
   const both = await plays.of([name, second]);
   if (hasLostClaim(route, both)) return [planOf([name, second])];
   if (!judge.runsAgain(run.record(), both.trial)) return ignoredKeyPlans(route, both);
-  // The final repeat is the retry of the first operation.
+  // This sequence retries only the second operation, because every trial already ends with a retry of the first.
   const retries = sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] });
-  // A provider key that is made from the payload or the object merges two operations, such as two equal refunds.
+  // If the key sent to the provider is derived from the payload or the object, the provider merges distinct operations,
+  // such as two equal refunds.
   const isMerged = both.play.open.length === 0 && mergedIn(both) > 2 * mergedIn(once);
   const [other] = (await otherFieldsOf(route)).requests;
   return [
@@ -50,8 +52,9 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
 }
 
 /**
- * The new key has made no second operation. That is right if a field or an object allows only one. It is wrong if the service
- * requires or stores keys, and still treats a new one exactly as the used one, whichever field changes.
+ * Handles a request that was not executed despite its new idempotency key. That is correct if a unique field or the
+ * object allows only one operation. It is a defect if the service uses keys, but treats a new key like the used one
+ * whichever field changes.
  */
 async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
   const { request, run } = route;
@@ -67,7 +70,10 @@ async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<re
   return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];
 }
 
-/** The service executes each of two payloads twice. It still refuses the second after the first, as if its new key were used. */
+/**
+ * Plans a trial if a different payload with a new key is refused as if the key were used.
+ * Each payload must work twice on its own, which rules out a business limit.
+ */
 async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Promise<readonly TrialPlan[]> {
   const { name, plays } = route.run;
   const second = join(route, withNewKey({ ...route.request, ...other }, 1));
@@ -77,7 +83,7 @@ async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Pr
   return (await plays.of([other.name, second])).play.open.length === 0 ? [planOf([name, second])] : [];
 }
 
-/** The statement that has stored the first key stores nothing for the new one, and the request ends with a server error. */
+/** Whether the statement that stored the first idempotency key stores nothing for the second, and that request gets a 5xx. */
 function hasLostClaim({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
   const { keyRecords = [] } = run.record().facts.evidence ?? {};
   const claim = points.find(({ at }) => at.kind === "write" && keyRecords.includes(at.place))?.at.statement?.name;
@@ -92,7 +98,10 @@ async function usesKeys(route: JourneyRoute): Promise<boolean> {
   return (await effectAlone(route, withKey(request, "with an empty key", ""))) === "refused";
 }
 
-/** A refusal must have the same text, because one status may stand for "used key" and for "already paid". */
+/**
+ * Whether two runs end with the same state and response.
+ * Refusals must have the same text too, because one status may mean "key reused" or "already paid".
+ */
 function endAlike({ run }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
   const responseOf = ({ play }: CleanPlay): string => {
     const last = play.outcomes.at(-1);
@@ -115,7 +124,7 @@ function callsIn({ points }: CleanPlay): number {
   return points.filter(({ at }) => at.kind === "call").length;
 }
 
-/** The calls that had no effect at their provider. */
+/** Counts the outgoing calls that had no effect at the provider, such as those that it deduplicated. */
 function mergedIn(one: CleanPlay): number {
   return callsIn(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
 }

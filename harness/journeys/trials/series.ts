@@ -1,4 +1,4 @@
-/** Sends many requests of one kind in turn, and races the next two. */
+/** Sends a series of similar requests one after another, and then races the next two. */
 
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
@@ -19,7 +19,7 @@ const LOOK_EVERY_MS = 20;
 
 export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
 
-/** Makes the checkpoint and the requests of a recipe again. */
+/** Recreates the checkpoint and the requests of a saved trial that starts after a series of requests. */
 export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): Promise<void> {
   const series = await seriesOf(route, limit);
   if (series === null) throw new Failure("usage", `${route.run.name} can no longer be varied: run all of it again`);
@@ -45,19 +45,22 @@ export async function raceAfter(
   if (alone.play.open.length > 0) return;
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
-  // The search for the limit was wrong, if there is room for both.
+  // If both requests take effect in sequence, the limit was not really reached, so there is nothing to race for.
   if (!limit.hasRoom && reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes)) return;
-  // An error may only mean that the service was not made for such amounts.
+  // With a raised amount, only a clear refusal shows a limit.
+  // A server error may mean that the amount is too large to handle.
   if (limit.raised && reading !== "refusal") return;
   if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
   const handler = await handlerOf(run, one, start);
   const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
   const plans: readonly TrialPlan[] = [
-    // The refusal must leave nothing. It may mark an object of its own as failed.
+    // A request beyond the limit must write nothing.
+    // Skip this if each request has its own object, which it may mark as failed.
     ...(limit.objects || limit.hasRoom || reading === "success"
       ? []
       : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
-    // A service that checks its limit before its key refuses the retry of the last request.
+    // Retry the last accepted request.
+    // A service that checks the limit before the idempotency key wrongly refuses that retry.
     ...(hasOwnKey(route) && !limit.hasRoom
       ? [sequenceTrial("repeat", [one, one], { expects: [[one]], isRetryAtLimit: true })]
       : []),
@@ -65,12 +68,12 @@ export async function raceAfter(
     ...burstTrials(ours, other),
   ];
   const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
-  // The jobs come first, because they may also meet by chance in the other trials.
+  // Race the background jobs first, so that their defects are not blamed on other trials in which they overlap by chance.
   for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
     await tryHolds(run, some.map(fromStart), handler, extent);
 }
 
-/** Makes the checkpoint after so many requests, and names the next two. */
+/** Creates a checkpoint after `start.repeats` requests of the series, and returns the names of the next two requests. */
 export async function startAfter(route: JourneyRoute, series: Series, start: AfterRepeats) {
   const { plays } = route.run;
   const { repeats, objects, hasRoom } = start;
@@ -84,7 +87,7 @@ export async function startAfter(route: JourneyRoute, series: Series, start: Aft
   return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
 }
 
-/** Infinity: none was refused. */
+/** Counts the requests of the series that succeed before the first refusal. Returns Infinity if none is refused. */
 export async function acceptedOf(route: JourneyRoute, series: Series, most: number): Promise<number> {
   const { plays } = route.run;
   let accepted = Infinity;
@@ -102,7 +105,8 @@ async function repeatUntilRefused(route: JourneyRoute, { nth }: Series, play: Pl
     const [response] = await play.send([join(route, nth(count + 1))], 0);
     if (play.hasMetRateLimit) break;
     if (response?.reading !== "success") return count;
-    // A page refuses with the status of a success. A service may also commit after its response.
+    // An HTML page may refuse with status 200, so check that the state changed.
+    // Wait briefly, since the commit may follow the response.
     const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
     if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT_MS, LOOK_EVERY_MS))) return count;
     if (count === 0) await play.look();

@@ -1,20 +1,26 @@
-/** Two kinds of routes that make an account, and whose failures seldom harm a user. Each gives one question about its route. */
+/**
+ * Recognizes installers and sign-ups with a copied session.
+ * Their failures seldom harm anyone, so they raise a question and do not fail the run.
+ */
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import { promisesOnce } from "./roles.ts";
 
 const INSTALLER = /^POST [^:]*\/(setup|install|installer|installation|bootstrap|first-run|initialize)(\.\w+)?\/?$/i;
-/** Unauthorized, forbidden, and an expired form. */
+/** The statuses of an invalid session: unauthorized, forbidden, and an expired CSRF token. */
 const OF_SESSION = [401, 403, 419];
 
-/** It makes the first account, and refuses every later request. */
+/** Whether the route is a setup page that creates the first account and does not run a second time. */
 export function isInstaller({ group }: Comparison): boolean {
   const { route, repeat } = group.facts;
   return INSTALLER.test(route) && repeat?.effect !== "runs-again" && makesAccount(group);
 }
 
-/** Earlier releases sent a second sign-up with the session that the first one had replaced. Its refusal shows no limit. */
+/**
+ * Detects a false race in old histories.
+ * Earlier releases sent a second sign-up with an outdated session, so its refusal in the baseline proves no limit.
+ */
 export function hasCopiedSession({ group, trial, clean }: Comparison): boolean {
   const isRefused = clean.end.responses.some(({ status }) => OF_SESSION.includes(status));
   const isCopy = trial.kind === "interleaving" && new Set(trial.sent).size > 1;

@@ -1,4 +1,7 @@
-/** A call is an effect, unless it may be a verification or a notice of an error. Then the owner is asked once. */
+/**
+ * Classifies outgoing calls.
+ * A call is an effect, unless it looks like a verification or an error report, in which case the user is asked.
+ */
 import { firstCallsIn } from "../../../model/run/first-calls.ts";
 import { routeAt, siteOf } from "../../../model/run/outbound.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
@@ -8,28 +11,28 @@ import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOnce } from "../right-ends.ts";
 import { amountOfCall, hasClearQuantity } from "./quantities.ts";
 
-/** For the last word of a path. */
+/** Matches a URL path whose last word suggests a read-only check, such as `/verify`. */
 const CHECK = /(verify|verification|validate|validation|introspect|assessment|lookup|token|userinfo)s?(\.\w+)?\/?$/i;
 const NOTICE = /\/(error|exception|envelope|alert|log|metric|trace|track)s?(\.\w+)?\/?$/i;
 const MONEY = /charge|payment|capture|refund|payout|transfer|withdraw/i;
 const MESSAGE = /mail|sms|message|notif|receipt|event|hook/i;
 const RECIPIENT = /^(body\/)?(.*\/)?(to|recipients?|phone(_?number)?|chat_?id)(\/|$)/i;
 
-/** Why the extra call may be no effect. Undefined: nothing suggests that. */
+/** Returns a reason why an extra outgoing call may be harmless, or undefined if there is none. */
 export function doubtAboutCall(group: RouteGroup, difference: StateDifference): string | undefined {
   const { change, side } = difference;
   if (change.kind !== "call" || side !== "extra" || isListedIn(group.rules.count, difference)) return undefined;
   const { route } = routeAt(change.place);
   const hasAmount = amountOfCall(change) !== undefined || hasClearQuantity(group, difference);
   const isSentOn = recipientOf(change) !== "";
-  // A request that does nothing else exists to make this call.
+  // If the call is all that the request does, it must be the request's real effect.
   const isBeside = writesOnce(group).some(({ place }) => place !== change.place);
   if (isBeside && !isSentOn && CHECK.test(route)) return "the call may be a verification";
   if (MONEY.test(route)) return undefined;
   if (!isUsual(group, change) && (!hasAmount || NOTICE.test(route))) return "the call may only report an error";
   if (!isBeside || isSentOn) return undefined;
   if (NOTICE.test(route)) return "the call may only report to a log";
-  // A verification may send the whole event back.
+  // A webhook handler may send the whole event back for verification, so an amount in the call does not rule that out.
   const mayBeCheck = !hasAmount || group.facts.onceBy[group.name] === "event";
   const isOfRepeat = writesOfRepeat(group).some((one) => one.change.place === change.place);
   return mayBeCheck && isOfRepeat && firstCallsOf(group).includes(change.place)
@@ -37,7 +40,10 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
     : undefined;
 }
 
-/** `moved`: it has an amount, and a currency or the path of a payment. `named`: it has only the amount or only the path. */
+/**
+ * Classifies a call: `moved` if it has an amount and looks like a payment by its path or currency,
+ * and `named` if only one of the two holds.
+ */
 export function moneyIn(group: RouteGroup, difference: StateDifference): "moved" | "named" | undefined {
   const { change } = difference;
   const { route } = routeAt(change.place);
@@ -48,7 +54,7 @@ export function moneyIn(group: RouteGroup, difference: StateDifference): "moved"
   return hasAmount && isPayment ? "moved" : hasAmount || isPayment ? "named" : undefined;
 }
 
-/** A request that succeeds makes such a call, to the same recipient. */
+/** Whether a successful baseline makes the same call to the same recipient. */
 function isUsual({ trials }: RouteGroup, call: StateChange): boolean {
   return trials
     .filter(({ kind, sent }) => kind === "clean" && new Set(sent).size === sent.length)
@@ -62,7 +68,10 @@ function recipientOf({ cells }: StateChange): string {
     .join();
 }
 
-/** An older history shows them only in a trace. */
+/**
+ * Lists the calls that the request makes before it uses a table that it changes.
+ * For old histories, they are derived from a trace.
+ */
 function firstCallsOf(group: RouteGroup): readonly string[] {
   if (group.facts.firstCalls) return group.facts.firstCalls;
   const traces = group.trials.flatMap(({ sent, trace }: ConfirmedTrial) => (sent[0] === group.name && trace) || []);

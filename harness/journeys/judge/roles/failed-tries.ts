@@ -1,4 +1,7 @@
-/** A further row may only record a try that failed. A word alone never shows that for a row with an amount. */
+/**
+ * Recognizes extra rows that only record a failed attempt.
+ * For a row with an amount, a word such as `failed` is not enough evidence.
+ */
 
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
@@ -14,12 +17,15 @@ const FAILED =
 
 type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
-/** The row says itself that it had no effect, as a payment with the status `failed` does. */
+/** Whether a value in the row marks it as having no effect, such as the status `failed` of a payment. */
 export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
   return Object.values(cells).some((value) => FAILED.test(value ?? ""));
 }
 
-/** After a plain retry, a row with an amount needs the word in its status. */
+/**
+ * Whether an extra row seems to record a failed attempt.
+ * If no attempt can have failed, a row with an amount must say so in its status column.
+ */
 export function looksLikeFailedTry({ group, trial, clean, difference }: DifferenceContext): boolean {
   const { change } = difference;
   const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
@@ -43,7 +49,10 @@ function hasFailedStatus({ cells }: StateChange): boolean {
   return Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
 }
 
-/** The refusal of a plain duplicate does not count. A job may try again and again after one fault. */
+/**
+ * Returns how many attempts may rightly have failed. A refused duplicate does not count.
+ * After a fault there is no limit, since a job may keep retrying.
+ */
 function failedTriesIn(trial: RouteTrial): number {
   const { identity } = trial.end;
   if (isDisturbed(trial)) return Infinity;

@@ -1,6 +1,6 @@
 /**
- * Guesses that a write is no effect, from names and from weak signs. A guess proposes a log for the snapshot, or makes
- * a question of a failure. Only a snapshot of an earlier release still takes one as a note.
+ * Guesses from names and other weak evidence that a write is harmless bookkeeping. A guess can propose a log table for
+ * the snapshot, or turn a failure into a question. It excuses the write only with a snapshot from an earlier release.
  */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -27,7 +27,7 @@ import {
 
 const FLAG = /(^|_)(flag|flagged|duplicate|ignored|rejected|invalid)$/i;
 
-/** Why the difference may be harmless. Undefined: nothing suggests that. */
+/** Returns a reason why the difference may be harmless, or undefined if there is none. */
 export function likenessOf(difference: StateDifference, comparison: Comparison): string | undefined {
   const { group } = comparison;
   if (difference.change.kind === "call") return undefined;
@@ -42,7 +42,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
   );
 }
 
-/** What `init` proposes as a log. */
+/** Whether the write looks like logging, so that `idemproof init` proposes its table or column as a log. */
 export function looksLikeLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   if (isBookkeepingBesideEffect(group, write)) return true;
@@ -50,7 +50,10 @@ export function looksLikeLog(group: RouteGroup, write: StateDifference): boolean
   return mayBeLog(place) && write.change.kind === "insert" && isOfEachTry(group, place);
 }
 
-/** The service keeps a repeat from writing there, and the request writes only records beside it. */
+/**
+ * Whether this write must be the request's real effect: the service protects it against retries,
+ * and all other writes are bookkeeping.
+ */
 export function isOnlyEffect(group: RouteGroup, { change, column }: StateDifference): boolean {
   const { wasSafe } = group.facts;
   const isWritten = writesOnce(group).some(({ place }) => place === change.place);
@@ -61,13 +64,19 @@ export function isOnlyEffect(group: RouteGroup, { change, column }: StateDiffere
   return isOrWasGuarded && isWrittenOnce && !hasLastingWrite(group, change.place);
 }
 
-/** A repeat does not run again. A login that replaces its session has no guard, although its repeat ends in the same state. */
+/**
+ * Whether the service keeps a retry from executing again.
+ * A login that deletes and recreates its session does not count, although the state ends the same.
+ */
 function guardsRepeat(group: RouteGroup): boolean {
   const { effect = "runs-again" } = group.facts.repeat ?? {};
   return effect !== "runs-again" && writesOnce(group).every(({ kind }) => kind !== "delete");
 }
 
-/** A request that writes nothing else exists to change that number, whatever its name is. */
+/**
+ * Whether the column looks like retry metadata or a sort order.
+ * A number does not qualify if changing it is all that the request does.
+ */
 function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: StateDifference): boolean {
   if (!isBookkeeping(column)) return false;
   const writes = writesOfRequest(group);
@@ -77,7 +86,10 @@ function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: S
   );
 }
 
-/** Even a replay adds one to it, and changes nothing else in its row but a time, as with "last seen". */
+/**
+ * Whether the column is a visit counter: even a replay increments it,
+ * and only a timestamp such as `last_seen` changes with it.
+ */
 function isCountOfVisits(group: RouteGroup, difference: StateDifference): boolean {
   const { change, column = "" } = difference;
   const others = Object.entries(change.cells).filter(([name]) => name !== column);
@@ -92,7 +104,7 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   const { onceBy, isPage, ofEachRequest = [], wasSafe, varying } = group.facts;
   const changes = writesOnce(group);
   const isKeyless = !(group.name in onceBy);
-  // A page fills caches and counts its views. One that makes a call or changes a state is a request like any other.
+  // An HTML page view may fill caches and count views. It gets no such allowance if it makes a call or changes a status.
   const isOfPage =
     isKeyless && isPage && !changes.some(({ kind, was = {} }) => kind === "call" || Object.keys(was).some(isState));
   const isCount = isCountOfRequests(difference) || (change.expires && isOfEachTry(group, change.place));
@@ -102,9 +114,10 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
     senseOfTable(change.place) !== "effect";
   if (!(isPassing || isOfEachRequest || isNamedAsRecord(change.place))) return false;
   const columns = column === undefined ? namedAmountsIn(change, varying) : [column];
-  // A stored request or response has its amounts inside a document.
+  // A quantity column suggests a real effect.
+  // Amounts inside JSON (paths with "/") do not, since they may be part of a stored response.
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
-  // A hold on a seat expires too, and may be all that its request writes.
+  // An expiring key is not always a cache: it may be a seat reservation, and the request's only effect.
   const mayBeHold = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
   const isGuarded = !isPassing && guardsRepeat(group);
   const needsOtherWrite = !isKeyless || wasSafe || mayBeHold || isGuarded;
@@ -115,7 +128,10 @@ function hasLastingWrite(group: RouteGroup, besides: string): boolean {
   return writesOnce(group).some(({ place, expires }) => !expires && !isNamedAsRecord(place) && place !== besides);
 }
 
-/** The service stores each delivery of an event, and flags a repeat. A row of nothing but ids may link to it. */
+/**
+ * Recognizes a service that stores every webhook delivery and flags the duplicates.
+ * Join-table rows beside a flagged row count too.
+ */
 function likeFlaggedRepeat(difference: StateDifference, { group, differences }: Comparison): string | undefined {
   const { change } = difference;
   const isFlagged = ({ place, cells }: StateChange): boolean =>
@@ -133,7 +149,7 @@ function likeFlaggedRepeat(difference: StateDifference, { group, differences }: 
 
 function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clean }: Comparison): string | undefined {
   const { isScheduled, repeat, varying } = group.facts;
-  // The log of a scheduled run counts what the run did.
+  // A scheduled task may log how much each run did, so that row can differ between runs.
   const isOfEachRun = isScheduled && isOfEachTry(group, change.place);
   if (side !== "extra") return isOfEachRun ? "each run writes it" : undefined;
   const hasAmount = namedAmountsIn(change, varying).some((one) => !one.includes("/"));
@@ -145,13 +161,16 @@ function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clea
   return mayBeLog(change.place) ? "each try writes it" : undefined;
 }
 
-/** A fault has removed or left a row on which nothing depends, and the request has done its other work. */
+/**
+ * Recognizes a best-effort write: a fault has lost or left behind an unimportant row,
+ * while the request did its other work.
+ */
 function likeBestEffort(difference: StateDifference, { group, trial, clean }: Comparison): string | undefined {
   const { change, side } = difference;
   const { onceBy, unread, varying, repeat } = group.facts;
   const isOtherText = side === "other" && [difference.actual, difference.expected].every((one) => one?.startsWith("["));
   const isOfNewRow = change.kind === "insert" && (side !== "other" || isOtherText);
-  // A log describes the work in a document, with its amounts.
+  // Ignore amounts inside a JSON column of a log, because they only describe the work.
   const amounts = namedAmountsIn(change, varying).filter((one) => !(one.includes("/") && mayBeLog(change.place)));
   const hasNothingAtStake = !(group.name in onceBy) && amounts.length === 0;
   if (!trial.fault || !isOfNewRow || !hasNothingAtStake) return undefined;
@@ -161,7 +180,7 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   if (senseOfTable(change.place) === "effect") return undefined;
   if (mayBeLog(change.place)) return "it looks like a log";
   if (side === "extra") {
-    // An order without its items has no amount either.
+    // Check the request's other writes for amounts too: a half-written order has its amounts only in the missing items.
     const isPlain = others.every((one) => one.kind !== "call" && namedAmountsIn(one, varying).length === 0);
     return isPlain && repeat?.effect === "runs-again" ? "a failed try has left the row" : undefined;
   }
@@ -170,7 +189,7 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   return unread.includes(change.place) ? "the journey never reads the row" : undefined;
 }
 
-/** Two requests overwrite a text, and another order of them leaves this one. */
+/** Recognizes "last writer wins": two requests overwrite a text, and running them in another order leaves the actual value. */
 function likeLastWriter(difference: StateDifference, { group, trial }: Comparison): string | undefined {
   const { change, column = "" } = difference;
   const isOverwrittenText = change.kind === "update" && !isOtherAmount(difference) && !isState(column);

@@ -1,6 +1,7 @@
 /**
- * What the English name of a table or column suggests. A name ranks findings, and makes a question of a failure. Without
- * a snapshot that lists the logs, it also makes a log of a table in which no promise and no quantity is at stake.
+ * Guesses the purpose of a table or column from its English name. A name can rank findings, or turn a failure into a
+ * question. It can mark a table as a log only if no snapshot lists the logs, the request need not be idempotent, and no
+ * quantity is involved.
  */
 
 import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../../model/run/state-changes.ts";
@@ -13,7 +14,7 @@ const OF_ORDER = /(^|_)(position|sort|order|ordering|lft|rght)$/;
 const OF_CODE = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|index|number|active|enabled)s?$|^(is|has)_/;
 const STATE = /status|state|outcome|result/;
 
-/** It counts or describes tries, or sorts rows. `locked_balance` does not. */
+/** Whether the column's name suggests retry metadata or a sort order. A quantity such as `locked_balance` never does. */
 export function isBookkeeping(column: string): boolean {
   const name = snakeCased(column);
   return !isNamedAsQuantity(name) && (OF_ATTEMPTS.test(name) || OF_ORDER.test(name));
@@ -23,7 +24,7 @@ export function isState(column: string): boolean {
   return STATE.test(snakeCased(column));
 }
 
-/** Such as `user_id`, `level`, or `is_paid`. */
+/** Whether the column's name suggests an id, an enum, or a flag, such as `user_id`, `level`, or `is_paid`. */
 export function isNamedAsCode(column: string): boolean {
   return OF_CODE.test(snakeCased(column));
 }
@@ -38,17 +39,20 @@ export function isNamedAsAmount(column: string): boolean {
   return !isNamedAsCode(column) && !isBookkeeping(column);
 }
 
-/** A log, a session, or a record of keys. The route of a dependency never is one. */
+/**
+ * Whether the table's name suggests logs, sessions, or idempotency keys.
+ * An outgoing call such as `POST /logs` never counts.
+ */
 export function isNamedAsRecord(place: string): boolean {
   return !/^[A-Z]+ /.test(place) && isRecordTable(place);
 }
 
-/** Such as `events`, which is a log in some services and the effect in others. */
+/** Whether the table has an ambiguous name such as `events`, which is a log in some services and business data in others. */
 export function mayBeLog(place: string): boolean {
   return senseOfTable(place) === "maybe-log" || /timelines?$/i.test(place);
 }
 
-/** The columns of a change with a number that is not named as an id, a code, or a count of tries. */
+/** Lists the columns of a change that hold a nonzero number, and are not named like an id, an enum, or a retry counter. */
 export function namedAmountsIn({ place, cells }: StateChange, varying: Varying): readonly string[] {
   const isAmount = (column: string): boolean => isNamedAsAmount(column) && !(`${place}.${column}` in varying);
   return Object.entries(cells).flatMap(([column, value]) =>
@@ -61,7 +65,7 @@ export function isOtherAmount(difference: StateDifference): boolean {
   return side === "other" && isNamedAsAmount(column) && isNumeric(difference.actual) && isNumeric(difference.expected);
 }
 
-/** It differs by one, and is named as a count or a serial number. */
+/** Whether the value is off by one, in a column that is named like a counter or a serial number. */
 export function isCountOfRequests(difference: StateDifference): boolean {
   const isByOne =
     difference.side === "other" && Math.abs(Number(difference.actual) - Number(difference.expected)) === 1;

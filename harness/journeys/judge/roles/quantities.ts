@@ -1,6 +1,6 @@
 /**
- * Which numbers are quantities. The schema and the way in which a value moves decide. Only a small number, a known id,
- * or a status of HTTP stays unclear, as the 1 in `user_id` and in `seats` does.
+ * Decides which numbers are quantities, such as money or stock, from the schema and from how a value changes.
+ * Small numbers, known ids, and HTTP statuses stay unclear: a 1 may be a `user_id` or a count of `seats`.
  */
 import { onceFor } from "../../../core/once-for.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -13,12 +13,15 @@ type Sense = "quantity" | "unclear" | "none";
 
 const HTTP_STATUS = /^(20[0-4]|30[1-478]|40[0-49]|422|429|50[0-4])$/;
 
-/** No name decides this. */
+/** Whether the difference involves a number that is clearly a quantity, such as a decimal or an updated balance. */
 export function hasClearQuantity(group: RouteGroup, difference: StateDifference): boolean {
   return numbersIn(group, difference).some(({ sense }) => sense === "quantity");
 }
 
-/** An unclear number counts too, unless it is named as an id or a code. An older history has no schema to clear it. */
+/**
+ * Whether the difference may involve a quantity. Ambiguous numbers count too, unless they are named like ids or enums,
+ * or the history is too old to include the schema.
+ */
 export function mayHaveQuantity(group: RouteGroup, difference: StateDifference): boolean {
   const isOlder = group.facts.evidence === undefined;
   const staysUnclear = (column: string): boolean => !isOlder && !isNamedAsCode(column);
@@ -27,7 +30,10 @@ export function mayHaveQuantity(group: RouteGroup, difference: StateDifference):
   );
 }
 
-/** For what a repeat writes again. A number that only grows by one is a count of requests, unless its name says more. */
+/**
+ * Whether a repeated write books an amount.
+ * An increment by one is taken for a request counter, unless its name suggests a quantity.
+ */
 export function movesAmount(group: RouteGroup, difference: StateDifference): boolean {
   if (difference.side === "other") {
     const isOneMore = Number(difference.actual) - Number(difference.expected) === 1;
@@ -53,25 +59,31 @@ export function quantitiesIn(group: RouteGroup, change: StateChange): readonly s
   );
 }
 
-/** The field of a call that is named as an amount. A call rightly repeats a number that its request also stores. */
+/**
+ * Finds the field of an outgoing call that is named like an amount.
+ * It counts even if the request also stores the same number.
+ */
 export function amountOfCall({ cells }: StateChange): string | undefined {
   const isAmount = (field: string) => isNamedAsQuantity(field) && isNumeric(cells[field]) && Number(cells[field]) !== 0;
   return Object.keys(cells).find(isAmount);
 }
 
-/** Its two values are numbers, and the schema does not call them ids. */
+/** Whether the actual and expected values are both numbers, in a column that the schema does not mark as an id. */
 export function isOtherNumber({ facts }: RouteGroup, difference: StateDifference): boolean {
   if (difference.side !== "other" || !isNumeric(difference.actual) || !isNumeric(difference.expected)) return false;
   return facts.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
 }
 
-/** The schema or the request says that this column holds a quantity, whatever its value is. */
+/**
+ * Whether the column holds a quantity regardless of its value: it is a decimal,
+ * or is filled from a request field such as `amount`.
+ */
 export function isKnownQuantity({ facts }: RouteGroup, site: string): boolean {
   const { type, fields = [] } = facts.evidence?.numbers[site] ?? {};
   return type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
 }
 
-/** What one cell is, by itself. */
+/** Classifies one column value as a quantity, as no quantity, or as unclear. */
 function senseOfCell(group: RouteGroup, change: StateChange, column: string, value: string | null): Sense {
   const { evidence, varying } = group.facts;
   const site = `${change.place}.${column}`;
@@ -81,24 +93,24 @@ function senseOfCell(group: RouteGroup, change: StateChange, column: string, val
   if (column.includes("/") && isCopy(group, value)) return "none";
   if (type === "decimal" || /[.-]/.test(value)) return "quantity";
   if (site in varying || value.length > QUANTITY_DIGITS_MAX) return "none";
-  // A small number also equals some field of a long form by chance.
+  // A small number may equal a request field by chance, so that field must also be named like a quantity.
   const isAmountField = (field: string) =>
     Number(value) > SMALL_NUMBER_MAX ? !isNamedAsCode(field) : isNamedAsQuantity(field);
   if (fields.some(isAmountField) && value !== "1") return "quantity";
   if (type === "label") return "none";
-  // An older history does not say which numbers are ids.
+  // Histories of earlier releases do not record which numbers are ids, so fall back on the column's name.
   const mayBeId = evidence === undefined ? isNamedAsCode(column) : isKnownId || fields.length > 0;
   return mayBeId || Number(value) <= SMALL_NUMBER_MAX || HTTP_STATUS.test(value) ? "unclear" : "quantity";
 }
 
 function numbersIn(group: RouteGroup, difference: StateDifference) {
   const { change, column = "" } = difference;
-  // A period that is extended counts as a number that moves.
+  // A timestamp that is moved, as when a subscription is extended, counts as a quantity too.
   const isMoved = isOtherNumber(group, difference) || change.times?.[column] !== undefined;
   if (isMoved && change.kind === "update") return [{ sense: "quantity", column, isRequested: false } as const];
   if (change.kind === "delete") return numbersOfTable(group, change.place);
   if (difference.side !== "other") return numbersOfRow(group, change);
-  // Either side may have the number, and the other cells of a changed row are not at stake.
+  // Check both the actual and the expected value. The row's other columns matter only if the row is new.
   const others = change.kind === "update" ? [] : numbersOfRow(group, change).filter((one) => one.column !== column);
   return [
     ...others,
@@ -106,7 +118,7 @@ function numbersIn(group: RouteGroup, difference: StateDifference) {
   ];
 }
 
-/** A row with a document has hundreds of cells, and each of its differences asks for them. */
+/** Caches the numbers in each row, because a row with a JSON column can have hundreds of fields and as many differences. */
 const numbersOfRows = onceFor((group: RouteGroup) =>
   onceFor((change: StateChange) =>
     Object.entries(change.cells).flatMap(([column, value]) => numberOf(group, change, column, value)),
@@ -123,14 +135,14 @@ function numberOf(group: RouteGroup, change: StateChange, column: string, value:
   return sense === "none" ? [] : [{ sense, column, isRequested: fields.some(isNamedAsQuantity) }];
 }
 
-/** A deleted row has no cells in the history, so the new rows of its table stand for it. */
+/** Lists a table's known quantity columns. They stand in for a deleted row, whose values the history does not store. */
 function numbersOfTable(group: RouteGroup, place: string) {
   return Object.keys(group.facts.evidence?.numbers ?? {})
     .filter((site) => site.startsWith(`${place}.`) && !site.includes("/", place.length) && isKnownQuantity(group, site))
     .map((column) => ({ sense: "quantity", column, isRequested: true }) as const);
 }
 
-/** A stored request or response repeats numbers that the request also writes to a column. */
+/** Whether a number inside JSON only repeats one that the request writes to a plain column, as a stored response does. */
 function isCopy(group: RouteGroup, value: string): boolean {
   return sizesIn(writesOnce(group)).has(Math.abs(Number(value)));
 }

@@ -1,4 +1,4 @@
-/** Which of the differences of a failure does the most harm. Values decide, and a name only breaks a tie or lowers a log. */
+/** Ranks the differences of a failed trial by harm. Values decide first. Names only break ties and rank logs lower. */
 import { byRanks } from "../../../core/by-ranks.ts";
 import { DAMAGES, type Damage } from "../../../model/run/damage.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -8,7 +8,7 @@ import { isBookkeeping, isNamedAsCode, isNamedAsQuantity, isNamedAsRecord, isSta
 import { amountOfCall, hasClearQuantity, isOtherNumber, quantitiesIn } from "./quantities.ts";
 import { promisesOnce } from "./roles.ts";
 
-/** The worst first. */
+/** Sorts the differences so that the most harmful comes first. */
 export function byHarm(group: RouteGroup, differences: readonly StateDifference[]): readonly StateDifference[] {
   const ranks = new Map(differences.map((one) => [one, ranksOf(group, one)]));
   return differences.toSorted((one, other) => byRanks(ranks.get(one) ?? [], ranks.get(other) ?? []));
@@ -23,7 +23,10 @@ export function damageOf(group: RouteGroup, difference: StateDifference): Damage
   return amountIn(group, difference) === undefined ? "other" : "row-with-amount";
 }
 
-/** The column of a new row that books an amount. A price or a goal only describes its row, unless "once" is promised. */
+/**
+ * Finds the column in which a new row books an amount.
+ * A descriptive number, such as a price, counts only if the request must be idempotent.
+ */
 export function amountIn(group: RouteGroup, difference: StateDifference): string | undefined {
   const { change } = difference;
   if (change.kind === "call") return amountOfCall(change);
@@ -37,7 +40,7 @@ function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "
   if (isState(column)) return "undone-state";
   if (laterBy !== undefined) return "wrong-amount";
   if (isOtherNumber(group, difference)) return isId(column) ? "undone-state" : "wrong-amount";
-  // A long text is hashed. A state is short.
+  // Long texts are stored as a hash in brackets. A status is short, so a hashed value cannot be one.
   const isText = [actual, expected].some((value) => value?.startsWith("["));
   return change.kind === "update" && !isText && !isBookkeeping(column) ? "undone-state" : "other";
 }
@@ -60,12 +63,15 @@ function ranksOf(group: RouteGroup, difference: StateDifference): readonly numbe
   ];
 }
 
-/** Its rows follow from the work of a request, and are seldom that work. */
+/** Whether the table's name suggests a by-product of the real work, such as a log or an outbox. */
 function isCopyOfWork(place: string): boolean {
   return isNamedAsRecord(place) || mayBeLog(place) || /outbox/i.test(place);
 }
 
-/** A serial number is a count, and a wrong one is a wrong amount. */
+/**
+ * Whether the column is named like an id or an enum.
+ * Serial numbers such as `invoice_number` are treated as amounts instead.
+ */
 function isId(column: string): boolean {
   return isNamedAsCode(column) && !/number$/i.test(column);
 }

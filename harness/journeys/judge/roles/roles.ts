@@ -1,6 +1,7 @@
 /**
- * Step 3 of the judge: the role of a table or column. It is an effect, unless an experiment shows another role, or the
- * snapshot lists it as a log. Only this folder reads names, and a name gives no role where a promise or a quantity is at stake.
+ * Step 3 of the judge: classifies each table or column. A write is a business effect, unless an experiment shows that
+ * it is a cache, a log, or an idempotency-key table, or the snapshot lists it as a log. Only this folder interprets
+ * names, and a name never excuses a quantity or a request that must be idempotent.
  */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -18,7 +19,10 @@ export interface Role {
   readonly source: "experiment" | "snapshot" | "name";
 }
 
-/** Undefined: it is an effect. `isOnce`: a request that promises "once" takes part. */
+/**
+ * Classifies a write as bookkeeping, or returns undefined for a business effect.
+ * `isOnce` means that a request in the trial must be idempotent.
+ */
 export function roleOf(group: RouteGroup, write: StateDifference, isOnce = promisesOnce(group)): Role | undefined {
   if (write.change.kind === "call") return undefined;
   const source = group.facts.evidence ? "experiment" : "name";
@@ -35,19 +39,25 @@ export function promisesOnce({ name, facts }: RouteGroup): boolean {
   return name in facts.onceBy;
 }
 
-/** The role covers only the column of this write, and not its whole table. */
+/** Whether the role (such as "log") applies only to the written column, and not to its whole table. */
 export function isColumnRole({ facts }: RouteGroup, write: StateDifference, { kind }: Role): boolean {
   const tables = kind === "request-log" ? facts.ofEachRequest : facts.snapshot?.logs;
   if (kind === "keys" || kind === "cache" || isListed(tables ?? [], { table: write.change.place })) return false;
   return tables !== undefined || !isNamedAsRecord(write.change.place);
 }
 
-/** For the repeat of a route that runs again. It does not pass anyway, so a log needs no line in the snapshot here. */
+/**
+ * Whether a write is bookkeeping or looks like a log, even if the snapshot does not list it.
+ * This lenient check suits routes whose retry runs again, and so cannot pass anyway.
+ */
 export function isRecord(group: RouteGroup, write: StateDifference): boolean {
   return roleOf(group, write) !== undefined || (!mayHaveQuantity(group, write) && looksLikeLog(group, write));
 }
 
-/** `tables.count` includes a count of tries only if it names the column. */
+/**
+ * Whether the setting `tables.count` declares this write an effect.
+ * A retry counter must be listed by its column, and not only by its table.
+ */
 export function isCounted({ rules }: RouteGroup, write: StateDifference): boolean {
   return isListedIn(
     rules.count.filter((name) => !isBookkeeping(write.column ?? "") || name !== write.change.place),
@@ -55,14 +65,17 @@ export function isCounted({ rules }: RouteGroup, write: StateDifference): boolea
   );
 }
 
-/** Its rows belong to one request or one job, so a small number there counts their tries. */
+/**
+ * Tells whether each row of the table belongs to one job or to one request.
+ * A small number in such a row may count attempts.
+ */
 export function countsTries({ facts: { evidence } }: RouteGroup, { change, column = "" }: StateDifference) {
   if (evidence === undefined) return isBookkeeping(column) ? "job" : undefined;
   if (evidence.polled.includes(change.place)) return "job";
   return evidence.holdsKey.includes(change.place) ? "request" : undefined;
 }
 
-/** The table shows only that a request has come. */
+/** Whether the table seems to record only that a request has arrived, as a log or an idempotency-key table does. */
 export function isInbox({ facts: { evidence } }: RouteGroup, place: string): boolean {
   return isNamedAsRecord(place) || (evidence?.holdsKey.includes(place) ?? false);
 }
@@ -71,7 +84,7 @@ function isKeyRecord(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   const { evidence } = group.facts;
   if (!(evidence ? evidence.keyRecords.includes(place) : senseOfTable(place) === "keys")) return false;
-  // Its stored response has the amounts of other tables.
+  // Ignore fields inside JSON columns, because a stored response repeats the amounts of other tables.
   const cells = Object.fromEntries(Object.entries(write.change.cells).filter(([column]) => !column.includes("/")));
   const row = { change: { ...write.change, cells }, side: "extra" } as const;
   return !hasClearQuantity(group, row) && hasOtherEffect(group, place);
@@ -81,7 +94,8 @@ function isCache(group: RouteGroup, write: StateDifference): boolean {
   const { place, expires } = write.change;
   const { evidence, route } = group.facts;
   if (!(evidence ? evidence.caches.includes(place) : expires && !mayHaveQuantity(group, write))) return false;
-  // A request that makes its row only if it is missing passes the experiment too.
+  // An "insert if missing" of business data also behaves like a cache,
+  // so a row that never expires needs stricter conditions.
   if (!expires) return !promisesOnce(group) && !mayHaveQuantity(group, write);
   return route.startsWith("GET ") || hasOtherEffect(group, place);
 }
@@ -91,12 +105,12 @@ function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
   const { ofEachRequest = [], route } = group.facts;
   if (senseOfTable(place) === "effect") return false;
   const isCounter = write.column !== undefined && ofEachRequest.includes(siteOfDifference(write));
-  // A count of calls begins as a new key of Redis.
+  // An expiring Redis key may hold a number and still be a request log, as a rate-limit counter is.
   const isRow = ofEachRequest.includes(place) && (write.change.expires || !hasClearQuantity(group, write));
   return (isCounter || isRow) && (route.startsWith("GET ") || hasOtherEffect(group, place));
 }
 
-/** Another write shows what the request did. */
+/** Whether the request makes a lasting business write outside the table `besides`. */
 function hasOtherEffect(group: RouteGroup, besides: string): boolean {
   const { ofEachRequest = [], evidence } = group.facts;
   const records = [besides, ...ofEachRequest, ...(evidence?.keyRecords ?? [])];

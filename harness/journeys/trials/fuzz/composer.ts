@@ -1,6 +1,8 @@
 /**
- * Turns moves into the steps of a trial. A takeover sends statements that no clean play has. So before a fault or a pause
- * is placed, a probe plays the steps so far and one plain request, and observes what that request does.
+ * Turns the fuzzer's random actions ("moves") into the steps of a trial.
+ *
+ * A retry that takes over an idempotency key runs other statements than a first request. So before a fault or a pause
+ * is placed, a probe runs the steps so far plus one plain request, and observes that request's statements.
  */
 import type { GeneratedPlan, GeneratedStep } from "../../../model/run/generated-plan.ts";
 import { RUNS_MAX } from "../../../model/run/tolerances.ts";
@@ -26,9 +28,9 @@ export class Composer {
   readonly #run: RouteRun;
   readonly #ingredients: Ingredients;
   readonly #mayKill: boolean;
-  /** By the words of a probe: what its last request did. */
+  /** Caches the statements and calls of each probe's last request, keyed by the probe's description. */
   readonly #probes = new Map<string, readonly ObservedStep[]>();
-  /** The pauses in which a claim is committed and not locked. */
+  /** The pause steps during which a lease can expire, because the row that holds it is committed and unlocked. */
   readonly #expiring = new WeakSet<GeneratedStep>();
 
   constructor(run: RouteRun, ingredients: Ingredients, mayKill: boolean) {
@@ -37,7 +39,10 @@ export class Composer {
     this.#mayKill = mayKill;
   }
 
-  /** It leaves out the moves that cannot occur. Undefined: nothing is left that disturbs a request. */
+  /**
+   * Builds a trial from random moves, and skips the impossible ones.
+   * Returns undefined if no fault, race, or pause remains.
+   */
   async planOf(moves: readonly Move[]): Promise<GeneratedPlan | undefined> {
     let steps: Steps = [];
     for (const move of moves) {
@@ -62,7 +67,7 @@ export class Composer {
       return step && { ...step, ...time };
     }
     const other = chosen(move, { send: [name], burst: [name], payload: payloads, sibling: siblings }[move.does]);
-    // An undisturbed first request would complete the key, and leave nothing to recover.
+    // A sequence never starts with a plain request: that would complete the operation, and leave no recovery to test.
     if (other === undefined || before.length === 0) return undefined;
     return { ...plain, members: move.does === "burst" ? [name, name] : [other] };
   }
@@ -77,7 +82,7 @@ export class Composer {
     const points = await this.#pointsOf(before, plain);
     const ofLease = leasePoints({ member: this.#run.name, points }, false, false);
     const others = points.slice(1).filter(({ at }) => at.statement && !at.isImplicit && !at.isLate);
-    // The points at which a lease can expire count twice.
+    // A breakpoint at which a lease can expire may be in both lists, which doubles its chance of being picked.
     const point = chosen(move, [...others, ...ofLease]);
     if (point === undefined) return undefined;
     const callsAhead = points
@@ -90,7 +95,7 @@ export class Composer {
 
   async #fault(move: Move, before: Steps, plain: GeneratedStep): Promise<GeneratedStep | undefined> {
     const hasPause = before.some(({ pausesAt }) => pausesAt);
-    // A restart and a duplicate may wait for the locks of a paused request.
+    // Skip kills and duplicates while a request is paused, because they could block on that request's locks.
     if ((hasPause && ["kill", "error-after-duplicate"].includes(move.does)) || (move.does === "kill" && !this.#mayKill))
       return undefined;
     const handler = { member: this.#run.name, points: await this.#pointsOf(before, plain) };
@@ -129,7 +134,8 @@ export class Composer {
     const faults = steps.filter((step) => step.do === "fail");
     const sent = steps.flatMap(membersIn);
     if (plays.main.onceBy !== undefined || facts.repeat?.effect !== "runs-again") return true;
-    // Each request may take effect, and so may the retry after a fault.
+    // This route is not idempotent, so count every possible execution: each request, each duplicate,
+    // and the retry after a fault.
     const runs = sent.length + faults.filter((one) => one.hasDuplicate).length + Number(faults.length > 0);
     return runs <= RUNS_MAX;
   }

@@ -26,7 +26,7 @@ test.each([
 ])(
   "a journey to %s fails in a shrunk sequence, which `again` repeats",
   async (id, seed, repair, length) => {
-    // The search ends with the failure of its only route.
+    // The fuzzer stops as soon as its only route fails, so the test does not use the whole five minutes.
     const { code, directory, report } = await fuzz(id, seed, "5m");
     expect(code).toBe(1);
     expect(report.causes).toMatchObject([{ repair }]);

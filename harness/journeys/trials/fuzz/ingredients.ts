@@ -1,4 +1,7 @@
-/** Experiments that show what the sequences of a route may have, so that no sequence asks more than the service promises. */
+/**
+ * Probes a route to learn which delays and request variants the fuzzer may use without demanding more than the service
+ * promises.
+ */
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { errorTrials, sequenceTrial } from "../../plans/route-plans.ts";
@@ -10,20 +13,26 @@ import { payloadPlans } from "../keys/payload-plans.ts";
 import { handlerOf, tryAll } from "../own-trials.ts";
 import { siblingsOf } from "../requests/siblings.ts";
 
-/** In one sequence. A key must be kept for all of them. */
+/** How often one fuzzed sequence may skip time forward. The idempotency key must outlive all skips together. */
 export const AGEINGS_MAX = 2;
-/** Stored times age in whole seconds. */
+/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
 const AFTER_LEASE_MS = 1_000;
 const PAYLOADS_MAX = 3;
 
 export interface Ingredients {
-  /** A lease ends in this time. Undefined: the service does not keep its keys for so long. */
+  /**
+   * How far to skip time so that a lease expires.
+   * Undefined if no skip is safe, as when the idempotency key would expire too.
+   */
   readonly ageMs: number | undefined;
-  /** Only if keys expire while a client still retries. That would free a stuck key, so the promised lease must do it. */
+  /**
+   * Limits the client's retries to the promised lease.
+   * Set only for short-lived keys, whose expiry would hide a lease that never ends.
+   */
   readonly patienceMs: number | undefined;
-  /** Requests with the same key and another effect. After the recorded one, the service refuses each. */
+  /** The names of requests that reuse the idempotency key with a different payload, and that the service refuses. */
   readonly payloads: readonly string[];
-  /** Requests with another key. */
+  /** The names of copies of the request that have a different idempotency key. */
   readonly siblings: readonly string[];
 }
 
@@ -39,7 +48,10 @@ export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
   };
 }
 
-/** A lost reply to a call shows which stored times must not age, so call this before any sequence. */
+/**
+ * Drops the reply to each outgoing call.
+ * Run this before fuzzing, because it reveals the timestamp columns that time skips must not change.
+ */
 export async function tryLostReplies(run: RouteRun): Promise<void> {
   const ofCalls = errorTrials(await handlerOf(run, run.name), true).filter((plan) => {
     const { id, at } = faultOf(plan)?.fault ?? {};
@@ -57,9 +69,10 @@ async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | unde
   for (const ms of ages) {
     const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
       await one.send([name], 0);
-      // The end of a trial adds a usual lease, unless the contract lets the key expire by then.
+      // Every trial ends by skipping one typical lease, so add that time too,
+      // unless the contract lets the key expire sooner.
       await one.ageTo(AGEINGS_MAX * ms + (one.retentionMs < AGES_MS.lease ? 0 : AGES_MS.lease), false);
-      // A cleanup may remove the key.
+      // Give the service's cleanup job time to delete the expired idempotency key.
       await plays.target.settle(plays.quietMs, POLL_MS_MAX);
       await one.send([name], 0);
     });

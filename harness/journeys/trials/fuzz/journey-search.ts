@@ -1,13 +1,13 @@
 /**
- * `fuzz` on a journey. A trial of `run` has one disturbance, and some defects need several. Take a key that can be taken
- * over only once.
+ * Runs `idemproof fuzz` on a recorded test. A trial of `run` has one fault or race, but some defects need several.
+ * For example, a service may let a retry take over an idempotency key only once.
  *
- * 1. fast-check draws moves.ts: an error, another payload, and later another error.
- * 2. composer.ts places them: the second error hits the request that has taken the key over.
- * 3. route-search.ts plays that as any other trial. No retry succeeds, so the judge fails it.
- * 4. fast-check shrinks the moves, and the report has only the two errors.
+ * 1. fast-check generates random actions (moves.ts): an error, a changed payload, and later another error.
+ * 2. composer.ts picks their breakpoints: the second error hits the retry that has taken over the key.
+ * 3. route-search.ts runs the sequence like any other trial. No retry succeeds, so the trial fails.
+ * 4. fast-check shrinks the sequence, and the report shows only the two errors.
  *
- * This file shares the time among the routes.
+ * This file divides the time budget among the routes.
  */
 import { counted } from "../../../core/counted.ts";
 import { randomOf } from "../../../core/random.ts";
@@ -25,7 +25,7 @@ import { Composer } from "./composer.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 import { RouteSearch } from "./route-search.ts";
 
-/** A route draws sequences for this long, and then a control shows that its request still works. */
+/** The time slice for fuzzing one route. After each slice, a control run checks that the recorded request still works. */
 const TURN_MS = 1_000;
 const NO_TIME = "the time of --budget was over before the first sequence";
 const NO_POINT = "`fuzz` found no statement or call to hold or fail";
@@ -34,7 +34,7 @@ const NO_KILLS = "after a restart, the service no longer accepts the recorded re
 export class JourneySearch {
   readonly #journey: JourneyRun;
   readonly #fuzz: JourneyFuzz;
-  /** By route. They outlast a recording. */
+  /** The fuzzing state of each route, by name. The state survives when the test is recorded again. */
   readonly #searches = new Map<string, RouteSearch>();
   readonly #composers = new Map<RouteRun, Composer>();
   #mayKill = true;
@@ -76,7 +76,7 @@ export class JourneySearch {
     return route.run.findings.failureCount > 0 || this.#searchOf(route).isExhausted;
   }
 
-  /** Each route has its own random numbers, so the clock decides only how many of its sequences run. */
+  /** Returns the route's fuzzer. Each has its own random stream, so timing affects how many sequences run, but not which. */
   #searchOf({ run: { name } }: JourneyRoute): RouteSearch {
     const search = this.#searches.get(name) ?? new RouteSearch(randomOf(this.#fuzz.seed).fork(name));
     this.#searches.set(name, search);
@@ -94,7 +94,8 @@ export class JourneySearch {
       });
     } catch (error) {
       if (!(error instanceof ControlLost)) throw error;
-      // Each second play has had a control of its own.
+      // The recorded request no longer works, so discard the new trials.
+      // Keep the reruns that confirm a failure: the request was checked right before each.
       run.trials = run.trials.filter((one) => trials.has(one) || one.end.isSecondPlay);
       run.gaps.length = gapCount;
       search.count = count;
@@ -106,7 +107,7 @@ export class JourneySearch {
     search.spentMs += performance.now() - from;
   }
 
-  /** A sequence builds on a repeat and a burst. */
+  /** Runs the basic trials (a retry, concurrent duplicates, lost replies), and creates the route's sequence generator. */
   async #prepare(route: JourneyRoute): Promise<Composer> {
     const { run } = route;
     await tryRepeat(run);
@@ -117,7 +118,10 @@ export class JourneySearch {
     return composer;
   }
 
-  /** A token may have expired, or a kill may have ended the sessions. A route that this does not cure stays undecided. */
+  /**
+   * Records the test again, because a token may have expired or a kill may have ended the sessions.
+   * Routes that still do not work stay undecided.
+   */
   async #recordAgain(routes: readonly JourneyRoute[]): Promise<void> {
     const journey = this.#journey;
     journey.target.isLastResort = true;

@@ -1,7 +1,13 @@
-/** What fast-check draws and shrinks. A move names no statement, because those of a request depend on the moves before it. */
+/**
+ * The random actions ("moves") that fast-check generates and shrinks.
+ * A move names no SQL statement, because the statements that a request runs depend on the earlier moves.
+ */
 import fc, { type Arbitrary } from "fast-check";
 
-/** The simplest first, since a move shrinks toward it. A kill is rare, because its restart takes as long as many plays. */
+/**
+ * The relative frequency of each action. Simple actions come first, because fast-check shrinks toward the start of the
+ * list. Kills are rare, because restarts are slow.
+ */
 const WEIGHTS = {
   send: 3,
   burst: 1,
@@ -16,14 +22,14 @@ const WEIGHTS = {
   kill: 1,
 };
 const MOVES_MAX = 4;
-/** More than a request has faults. */
+/** The upper bound of a random index. It exceeds the number of faults that any request can get. */
 const CHOICE_MAX = 9_999;
 
 export interface Move {
   readonly does: keyof typeof WEIGHTS;
-  /** Which of the possible points or payloads it takes. */
+  /** A random index that selects one of the possible breakpoints or payloads. */
   readonly choice: number;
-  /** Leases expire before it. */
+  /** Whether time skips forward before this move, so that leases expire. */
   readonly isLater: boolean;
 }
 
@@ -38,7 +44,10 @@ export const arbitraryMoves: Arbitrary<Move[]> = fc.array(
   { minLength: 1, maxLength: MOVES_MAX, size: "max" },
 );
 
-/** It counts from the end, where a takeover has the same steps as a first request. So a shorter sequence keeps its points. */
+/**
+ * Picks an item by the move's random index, counted from the end. A retry and a first request end with the same
+ * statements, so a move keeps its breakpoint when shrinking removes earlier moves.
+ */
 export function chosen<One>({ choice }: Move, all: readonly One[]): One | undefined {
   return all.at(-1 - (choice % all.length));
 }

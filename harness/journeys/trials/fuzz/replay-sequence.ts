@@ -1,4 +1,4 @@
-/** Plays a failed sequence for `again`, after the experiments that its search has made. */
+/** Reruns a failed fuzz sequence for `idemproof again`, after repeating the probes that the fuzzer ran before it. */
 import { Failure } from "../../../core/fail.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
@@ -18,7 +18,8 @@ export async function replaySequence(journey: JourneyRun, group: string, plan: G
   if (missing()) await ingredientsOf(route);
   if (missing()) throw new Failure("usage", `the journey no longer sends ${missing()}: run \`fuzz\` again`);
   if (keep === undefined) return void (await run.confirm(plan));
-  // Clean plays follow a failure only while it is new. The copy is not shown.
+  // The first run of a failing trial is followed by baseline runs, which overwrite its final state.
+  // So run a throwaway copy first.
   await tryAll(run, [structuredClone(plan), plan]);
   await keep(() => tryAll(run, [plan]));
 }

@@ -1,4 +1,4 @@
-/** Draws the sequences of one route, plays them as trials, and shrinks the first one that fails. */
+/** Fuzzes one route: generates random sequences, runs them as trials, and shrinks the first one that fails. */
 import fc from "fast-check";
 import type { Random } from "../../../core/random.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
@@ -7,14 +7,14 @@ import { type Played, TrialPlayer } from "../../play/trial-player.ts";
 import type { Composer } from "./composer.ts";
 import { arbitraryMoves, type Move } from "./moves.ts";
 
-/** After so many draws in a row without a new sequence, the route has no more. */
+/** Fuzzing of a route stops after this many consecutive random draws that produce no new sequence. */
 const STALE_DRAWS_MAX = 300;
-/** A failure at the end of the budget still gets this long to shrink. */
+/** The time limit for shrinking a failed sequence. It applies even if the fuzzing budget has run out. */
 const SHRINK_MS = 45_000;
 const SEEDS = 2 ** 31;
 
 export class RouteSearch {
-  /** The sequences that were reached and judged. */
+  /** The number of sequences that hit their breakpoints and were judged. */
   count = 0;
   spentMs = 0;
   readonly #random: Random;
@@ -45,7 +45,7 @@ export class RouteSearch {
   }
 }
 
-/** The first plays of ever simpler sequences that go wrong in the same way. */
+/** Shrinks a failed sequence. Returns the runs of ever smaller sequences that fail in the same way, the smallest last. */
 async function smallerFailures(
   run: RouteRun,
   composer: Composer,
@@ -67,10 +67,10 @@ async function smallerFailures(
     if (played && isSame) smaller.push({ ...played, review });
     return isSame;
   };
-  // fast-check would take an error, such as that of Ctrl-C, for a failure of the sequence.
+  // Collect exceptions such as Ctrl-C and rethrow them later, because fast-check would treat them as counterexamples.
   const holds = async (moves: Move[]) => !(await fails(moves).catch((error: unknown) => void errors.push(error)));
   const property = fc.asyncProperty(arbitraryMoves, holds);
-  // One pass does not return to a move that has become unnecessary.
+  // Shrink until nothing improves, because one pass of fast-check does not revisit a move that has become unnecessary.
   for (let [moves, countBefore] = [failed.moves, -1]; smaller.length > countBefore; ) {
     countBefore = smaller.length;
     moves = (await fc.check(property, { examples: [[moves]], numRuns: 1 })).counterexample?.[0] ?? moves;
@@ -79,7 +79,7 @@ async function smallerFailures(
   return smaller;
 }
 
-/** A smaller sequence replaces the failed one only if its second play fails too. */
+/** Replaces the failed sequence with the smallest shrunk one, but only if a rerun confirms that it fails too. */
 async function keepSmallest(run: RouteRun, failed: GeneratedPlan, smaller: readonly Played[]): Promise<void> {
   const first = smaller.at(-1);
   if (first === undefined) return;

@@ -1,4 +1,4 @@
-/** The key itself is unusual: it is missing, malformed, or similar to another one. */
+/** Scenarios in which the idempotency key is missing, malformed, or nearly equal to another key. */
 import type { Seen } from "../../../model/run/key-checks.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { malformedKeys } from "../../../plan/keys.ts";
@@ -9,7 +9,7 @@ import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";
 
 const SUFFIXES = [":lock", ":response"];
 
-/** Two keys, made from an ordinary one. */
+/** Derives two similar idempotency keys from an ordinary one. */
 type Pair = (key: string) => readonly [string, string];
 
 export const missingKey: KeyScenario = {
@@ -66,7 +66,10 @@ async function sentAlone(route: KeyedRoute, sentWith: (key: string) => readonly 
   });
 }
 
-/** Both requests are equal, so only the marker shows that the second one got a replay. */
+/**
+ * Sends the same request under two similar keys.
+ * The payloads are equal, so only the contract's replay marker can reveal a key collision.
+ */
 async function sentInPairs(route: KeyedRoute, { replay }: Contract, pairs: readonly Pair[]): Promise<Seen> {
   if (replay.marker === null)
     return { notChecked: "the contract has no `replay.marker`, which would show a collision" };

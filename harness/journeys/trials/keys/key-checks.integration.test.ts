@@ -55,7 +55,7 @@ test("each route that breaks a promise fails by the check that an operation woul
     validation: "error-policy-is-kept",
     failure: "error-policy-is-kept",
   };
-  // These ids would also select the slow trials with errors and holds.
+  // Some scenario ids are excluded, because they would also select the slow trials with faults and breakpoints.
   const flags = [
     "--only",
     Object.keys(KEY_SITUATIONS).join(),
@@ -75,7 +75,7 @@ test("each route that breaks a promise fails by the check that an operation woul
   for (const name of ["report.html", "report.md", "junit.xml"])
     expect(await read(name)).toContain("the test does not say which query changes the outcome");
 
-  // A known failure covers one promise of one route, with one response.
+  // An entry in the known-failures file excuses only one check on one route, and only with the same response.
   const known = knownFileOf([report]);
   const newBeside = (edit: (one: KnownFailure) => KnownFailure | []) =>
     comparedWith(report, [{ ...known, failures: known.failures.flatMap(edit) }]).new;

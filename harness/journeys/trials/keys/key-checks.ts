@@ -1,6 +1,7 @@
 /**
- * Puts each keyed route into the situations of its contract. Their attempts go into the history under the ids of their
- * scenarios, where the invariants of operations judge them. Without a contract, the plays only show what the service does.
+ * Checks each route that has an idempotency key against the contract, one scenario at a time. Requests are recorded
+ * under the scenario's id, so the invariants for hand-written operations judge them too. Without a contract, the
+ * results only describe what the service does.
  */
 import type { KeyCheck, KeySituation, RouteKey, Seen } from "../../../model/run/key-checks.ts";
 import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
@@ -33,25 +34,28 @@ const SCENARIOS: readonly KeyScenario[] = [
 export class KeyChecks implements Disposable {
   readonly #stage: Stage;
   readonly #choice: ScenarioChoice | undefined;
-  /** By route. Of its several requests in a test, the first with a key stands for all. */
+  /** The results by route. If the test calls a route several times, only the first usable request with a key is checked. */
   readonly #ofRoutes = new Map<string, { readonly name: string; readonly checks: KeyCheck[]; notChecked?: string }>();
   readonly #started = new Set<KeySituation>();
-  /** Why a promised scenario did not run on a route. */
+  /** The reason why a scenario that the contract covers was skipped, by scenario id. */
   readonly #skipped = new Map<KeySituation, string>();
 
-  /** Without a choice, no route gets these checks. */
+  /** `choice` selects the scenarios to run. If it is undefined, no scenario runs. */
   constructor(stage: Stage, choice: ScenarioChoice | undefined) {
     this.#stage = stage;
     this.#choice = choice;
   }
 
-  /** Undefined: another request stands for its route, or it has no key. */
+  /**
+   * Returns the results of the key checks for this request.
+   * Undefined if it has no key, or if another request to its route was checked.
+   */
   of({ request }: JourneyRoute): RouteKey | undefined {
     const { name, ...key } = this.#ofRoutes.get(request.route) ?? { name: undefined, checks: [] };
     return name === request.name ? key : undefined;
   }
 
-  /** After a new recording, it goes on with the scenarios that the route lacks. */
+  /** Runs the scenarios that the route has not had yet, so a call after a new recording resumes where the last one stopped. */
   async play(route: JourneyRoute, { withFaults }: { readonly withFaults: boolean }): Promise<void> {
     const keyed = this.#choice && keyedRoute(route);
     const checks = keyed && (await this.#checksOf(keyed));
@@ -67,7 +71,7 @@ export class KeyChecks implements Disposable {
         (lacksReplays && !scenario.hasNoRepeat) || (scenario.families ?? []).some((one) => run.hasFailed(one));
       const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);
       const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
-      // An expired token would look like a refusal.
+      // A 401 may come from an expired token, so check that the recorded request still works.
       if ("got" in seen && seen.got.includes("401")) await run.control();
       checks.push({ scenario: id, ...(("notChecked" in seen && seenInTrials(route, scenario)) || seen) });
       const reason = "notChecked" in seen ? seen.notChecked : hasFailed && "a trial of this kind has failed";
@@ -75,7 +79,10 @@ export class KeyChecks implements Disposable {
     }
   }
 
-  /** Those so far. Undefined: it cannot get any, or another request stands for its route. */
+  /**
+   * Returns the route's results so far.
+   * Undefined if this request cannot be checked, or if another request to its route was chosen.
+   */
   async #checksOf(keyed: KeyedRoute): Promise<KeyCheck[] | undefined> {
     const { name, route } = keyed.request;
     const known = this.#ofRoutes.get(route);
@@ -86,7 +93,7 @@ export class KeyChecks implements Disposable {
     return this.#checksOf(keyed);
   }
 
-  /** Ends the scenarios in the history. */
+  /** Records each scenario as finished or skipped in the history. */
   [Symbol.dispose](): void {
     const { journal, now } = this.#stage;
     for (const id of this.#started) journal.record({ type: "scenario", at: now(), id, state: "finished" });
@@ -97,7 +104,10 @@ export class KeyChecks implements Disposable {
     }
   }
 
-  /** No fault of the journey reaches its plays, since each has a checkpoint of its own. So its stage is the calm one. */
+  /**
+   * Records the start of a scenario. It counts as fault-free (`calm`), because each run restores a checkpoint and so is
+   * isolated from the faults of other trials.
+   */
   #start({ id, exercises }: KeyScenario): KeySituation {
     const { journal, now } = this.#stage;
     const facts = { ...this.#headingOf(id), exercises: exercises ? [exercises] : [], stage: "calm" } as const;
@@ -113,7 +123,10 @@ export class KeyChecks implements Disposable {
   }
 }
 
-/** A trial may have reached the situation on another checkpoint. A promise needs more than that, so it stays unchecked. */
+/**
+ * Falls back on the status codes from similar trials when a scenario could not run.
+ * They are informational, so they are not used if the contract makes a promise for the scenario.
+ */
 function seenInTrials({ run, contract }: JourneyRoute, scenario: KeyScenario): Seen | undefined {
   if (contract !== undefined && scenario.isPromised(contract)) return undefined;
   const trials = run.trials.filter(
@@ -124,7 +137,10 @@ function seenInTrials({ run, contract }: JourneyRoute, scenario: KeyScenario): S
     : gotAll(trials.map(({ end }) => String(end.responses.at(-1)?.status || "no response")));
 }
 
-/** The id of an event counts as a key only if the contract says so. */
+/**
+ * Returns the route with its idempotency key, if it has one.
+ * A webhook's event id counts only if the contract declares it as the key.
+ */
 function keyedRoute(route: JourneyRoute): KeyedRoute | undefined {
   const { key, onceBy } = route.request;
   const isKeyed = key !== undefined && (onceBy === "header" || onceBy === "field" || hasKeyOfContract(route));

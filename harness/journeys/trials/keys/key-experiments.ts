@@ -1,6 +1,6 @@
 /**
- * What a target file says about an operation, experiments find out about a recorded route: a valid other payload, an
- * invalid one, another user, and the point before its effect.
+ * Discovers the inputs for the key scenarios by experiment: a different valid payload, an invalid payload, a second
+ * user, and a breakpoint before the request's effect.
  */
 
 import { onceFor } from "../../../core/once-for.ts";
@@ -19,7 +19,7 @@ import { otherFieldsOf } from "../requests/other-fields.ts";
 import { asOtherUsers, copyOf } from "../requests/variants.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
-/** Each costs a play. */
+/** Limits the candidate payloads, because each one costs a restore and a request. */
 const CANDIDATES_MAX = 4;
 
 export async function acceptsFreshKey(route: KeyedRoute): Promise<boolean> {
@@ -31,12 +31,15 @@ export function replays(route: KeyedRoute): Promise<boolean> {
   return playWithKey(unjudged(route), async (play) => isReplay(await play.send(), await play.send()));
 }
 
-/** The requests with one other value that are valid, and have another effect. */
+/** Returns up to `most` valid copies of the request, each with one changed field that changes the effect. */
 export async function otherPayloads(route: KeyedRoute, most: number): Promise<readonly FixedRequest[]> {
   return (await otherFieldsOf(route)).requests.slice(0, most);
 }
 
-/** Values that a careless fingerprint takes for the recorded ones, although the route refuses them or acts otherwise. */
+/**
+ * Finds payloads that differ only by a fraction or by letter case, and that the route treats differently.
+ * A careless request fingerprint would miss the difference.
+ */
 export async function similarPayloads(route: KeyedRoute): Promise<readonly Sent[]> {
   const fields = fieldsOf(route);
   const payloads: Sent[] = [];
@@ -50,7 +53,7 @@ export async function similarPayloads(route: KeyedRoute): Promise<readonly Sent[
   return payloads;
 }
 
-/** A request whose response repeats a long text. */
+/** Finds a valid copy of the request with a long text in a field that the response echoes. */
 export async function longPayload(route: KeyedRoute): Promise<HttpRequest | undefined> {
   const { text } = route.request.response.body;
   const fields = fieldsOf(route).filter((one) => isText(one) && text.includes(String(one.value)));
@@ -86,7 +89,7 @@ export async function otherUser(route: KeyedRoute): Promise<FixedRequest | strin
   return "no other user of the test may send this request, or that changes nothing of its effect";
 }
 
-/** Does the route execute a second request right after the first? */
+/** Whether the route accepts a second request with a new idempotency key right after the first. */
 export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<boolean> {
   return playWithKey(unjudged(route), async (play) => {
     const both = [await play.send(first), await play.send({ key: play.anotherKey() })];
@@ -94,7 +97,10 @@ export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<bool
   });
 }
 
-/** The writes and calls before the response, those of the effect first. The key is likely to be claimed by then. */
+/**
+ * Lists breakpoints at which the request has probably claimed its idempotency key: its first effect, and then its other
+ * writes and calls from last to first.
+ */
 export async function holdPoints(run: RouteRun): Promise<readonly HandlerPoint[]> {
   const { points } = await handlerOf(run, run.name);
   const canBeHeld = (at: HandlerPoint) => at.statement && !at.isLate && !at.isImplicit;
@@ -103,7 +109,10 @@ export async function holdPoints(run: RouteRun): Promise<readonly HandlerPoint[]
   return [...new Set([...(effect?.statement ? [effect] : []), ...held.map(({ at }) => at).reverse()])];
 }
 
-/** The first write or call that is no record of a key and no log. */
+/**
+ * Finds the request's first business write or outgoing call.
+ * Writes to logs, caches, and idempotency-key tables do not count.
+ */
 export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefined> {
   const { points, trial } = await run.plays.of([run.name]);
   const { records } = run;
@@ -113,13 +122,16 @@ export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefin
     at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)));
   const observed = points.find((one) => !one.at.isLate && isEffect(one));
   if (observed !== undefined || run.plays.tools.stage.running.controls.sqlite === undefined) return observed?.at;
-  // No proxy observes SQLite, so a write there is known by what it does to its table.
+  // SQLite has no proxy to observe statements, so identify the write by its table and verb (insert, update, or delete).
   return effects.flatMap(({ place, kind }) =>
     kind === "call" ? [] : ({ kind: "write", place, verb: kind } as const),
   )[0];
 }
 
-/** The gate does not observe the calls to Idemproof's processor, so those may come before any point. */
+/**
+ * Whether an outgoing call may happen at or before this breakpoint.
+ * Calls to the built-in payment mock are not observed, so they may come at any time.
+ */
 export async function mayCallFirst(run: RouteRun, { kind }: HandlerPoint): Promise<boolean> {
   const { points, trial } = await run.plays.of([run.name]);
   const isUnobserved =

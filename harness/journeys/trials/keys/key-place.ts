@@ -1,18 +1,18 @@
-/** Where a recorded request has its key, and copies of the request with another key or none. */
+/** Locates the idempotency key in a recorded request, and makes copies of the request with a different key or none. */
 import { parseJson } from "../../../core/json.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { bodyFieldsOf } from "../../record/body-fields.ts";
 import { bodyTextOf, changed, headersOf, withReplaced } from "../../record/exact-request.ts";
 
-/** A shorter key may equal another value of the request by chance. */
+/** The minimum length at which a key is unlikely to equal another value in the request by chance. */
 const DISTINCT_CHARACTERS = 8;
 
 export function placeInWords({ placement }: Contract["key"]): string {
   return "header" in placement ? `the header ${placement.header}` : "body" in placement ? placement.body : "the path";
 }
 
-/** A key of the same form. `hex`: at least eight random digits. */
+/** Returns a new idempotency key in the format of `key`. `hex` must have at least eight random hex digits. */
 export function freshKey(key: string, hex: string): string {
   const [end = ""] = /[a-z\d]{0,8}$/i.exec(key) ?? [];
   if (end.length < DISTINCT_CHARACTERS) return key + digitsOf(hex).slice(0, DISTINCT_CHARACTERS);
@@ -20,12 +20,15 @@ export function freshKey(key: string, hex: string): string {
   return key.slice(0, -end.length) + own.slice(0, end.length);
 }
 
-/** For another operation. A body that repeats the key of its header gets the new one too. */
+/** Gives the request a new idempotency key. A long key is replaced everywhere, since the body may repeat the header's key. */
 export function withFreshKey(request: HttpRequest, key: string, fresh: string): HttpRequest {
   return key.length < DISTINCT_CHARACTERS ? withKey(request, key, fresh) : withReplaced(request, key, fresh);
 }
 
-/** Changes only the place of the key. Null: it is left out. Returns the same request if the place cannot be changed. */
+/**
+ * Replaces the idempotency key only in the header or field that carries it, or removes it if `other` is null.
+ * Returns the same request if that is not possible.
+ */
 export function withKey(request: HttpRequest, key: string, other: string | null): HttpRequest {
   const headers = headersOf(request);
   const isOwn = ([, value]: readonly [string, string]): boolean => value.replaceAll('"', "") === key;
@@ -55,7 +58,7 @@ function withoutField(request: HttpRequest, key: string): HttpRequest {
   return body === undefined ? request : changed(request, { body: Buffer.from(body) });
 }
 
-/** Undefined: no field has the key. */
+/** Replaces or removes the key in URL-encoded text. Returns undefined if no field holds the key. */
 function inForm(text: string, key: string, other: string | null): string | undefined {
   const pairs = [...new URLSearchParams(text)];
   if (!pairs.some(([, value]) => value === key)) return undefined;
@@ -65,7 +68,7 @@ function inForm(text: string, key: string, other: string | null): string | undef
   return String(new URLSearchParams(rewritten as [string, string][]));
 }
 
-/** Without a zero, which a number would lose at its start. */
+/** Maps hex digits to the digits 1 to 9. Zero is avoided, because a numeric key would lose a leading zero. */
 function digitsOf(hex: string): string {
   return [...hex].map((digit) => (Number.parseInt(digit, 16) % 9) + 1).join("");
 }

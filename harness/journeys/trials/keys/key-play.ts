@@ -1,6 +1,6 @@
 /**
- * One play of a keyed route on its checkpoint, with a key of its own. Its attempts say what an operation's attempts say:
- * whose key they use, and how their payload differs. So the invariants of operations can judge them.
+ * Sends the requests of one scenario from a restored checkpoint, under a fresh idempotency key.
+ * Each request is recorded with its user, key, and kind of payload, which the invariants need to judge it.
  */
 import { randomBytes } from "node:crypto";
 import { until } from "../../../environment/until.ts";
@@ -23,22 +23,25 @@ import { type JourneyRoute, join } from "../journey-route.ts";
 import { copyOf } from "../requests/variants.ts";
 import { freshKey, withFreshKey, withKey } from "./key-place.ts";
 
-/** A duplicate that has no response after this time, and after twice its usual time, waits for the first request. */
+/** A duplicate counts as blocked by the first request if it has no response after this time plus twice its usual latency. */
 const WAITS_MS = 250;
 
 export interface KeyedRoute extends JourneyRoute {
   readonly key: string;
-  /** Called before each play. Returns the scenario that judges it, or undefined if it only shows what the service does. */
+  /**
+   * Called before each run.
+   * Returns the scenario under which the run is judged, or undefined if the run is only informational.
+   */
   readonly judgedIn: () => KeySituation | undefined;
 }
 
 /** How a request differs from the recorded one. */
 export interface Sent extends Partial<Pick<Attempt, "payload" | "caller" | "malformed" | "forged" | "condition">> {
-  /** Still with the recorded key. */
+  /** A modified request to send. It must still contain the recorded idempotency key, which is replaced before sending. */
   readonly request?: HttpRequest;
-  /** Another recorded request, in place of that of the route. */
+  /** A different recorded request to send in place of the route's own. */
   readonly of?: JourneyRequest;
-  /** In place of the key of the play. */
+  /** Overrides the idempotency key that was generated for this run. Null sends no key. */
   readonly key?: string | null;
 }
 
@@ -46,7 +49,7 @@ export interface Got extends ReadResponse {
   readonly outcome: Outcome;
 }
 
-/** A play that no invariant judges. */
+/** Returns a copy of the route for experiments, whose requests no invariant judges. */
 export function unjudged(route: KeyedRoute): KeyedRoute {
   return { ...route, judgedIn: () => undefined };
 }
@@ -61,7 +64,7 @@ export async function playWithKey<Value>(route: KeyedRoute, work: (play: KeyPlay
     );
     return results[0] as Value;
   } finally {
-    // No trial has these members.
+    // Unregister the temporary requests of this run, because no trial refers to them.
     for (const name of plays.requests.keys()) if (!known.has(name)) plays.requests.delete(name);
   }
 }
@@ -84,7 +87,7 @@ export class KeyPlay {
     return freshKey(this.#route.key, randomBytes(4).toString("hex"));
   }
 
-  /** Replicas take turns. It resolves when the service is quiet again. */
+  /** Sends one request, to the replicas in rotation, and resolves when the service is idle again. */
   async send(sent: Sent = {}): Promise<Got> {
     const got = await this.#send(sent);
     await this.#settle();
@@ -99,7 +102,10 @@ export class KeyPlay {
     return members.map((member) => this.#gotBy(member));
   }
 
-  /** The other request comes while the first one waits at the point. Undefined: the point was not reached. */
+  /**
+   * Pauses a first request at the breakpoint `at`, and sends `other` meanwhile.
+   * Returns undefined if the breakpoint was not hit.
+   */
   async sendWhileHeld(at: HandlerPoint, other: Sent): Promise<(Got & { readonly hasWaited: boolean }) | undefined> {
     let second: Promise<Got> | undefined;
     let [isDone, hasWaited] = [false, false];
@@ -107,7 +113,7 @@ export class KeyPlay {
       second = this.#send(other).finally(() => {
         isDone = true;
       });
-      // It is awaited again below, which throws its error.
+      // Avoid an unhandled rejection. The promise is awaited below, which rethrows the error.
       second.catch(() => undefined);
       hasWaited = !(await until(() => isDone, WAITS_MS + 2 * this.#route.request.tookMs));
       return "go";
@@ -119,7 +125,7 @@ export class KeyPlay {
     return got && { ...got, hasWaited };
   }
 
-  /** The write at the point fails. Undefined: the point was not reached. */
+  /** Sends the request, and makes its write at the breakpoint `at` fail. Returns undefined if the breakpoint was not hit. */
   async sendFailing(at: HandlerPoint): Promise<Got | undefined> {
     const member = this.#member({ condition: "fails" });
     const fault = { id: "write-refused", at } as const;
@@ -128,14 +134,14 @@ export class KeyPlay {
     return isReached ? this.#gotBy(member) : undefined;
   }
 
-  /** Sends the request, and says in words what its client got. `first`: the response to the first request. */
+  /** Sends a request and describes the result: "runs", "the first response" (a replay of `first`), or the status. */
   async sendAndTell(sent: Sent, first?: Got): Promise<string> {
     const before = await this.#effects();
     const got = await this.send(sent);
     if (got.reading !== "success") return describe(got.outcome);
     const { plays, name } = this.#route.run;
     const isSame = first !== undefined && isReplay(got, first);
-    // The job of the first request may write meanwhile.
+    // The first request's background job may still be writing, so new writes do not prove that the retry ran.
     const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
     if (!(isSame && hasJob) && !plays.isEqual(before, await this.#effects())) return "runs";
     return isSame ? "the first response" : describe(got.outcome);

@@ -1,4 +1,4 @@
-/** The trials in which a used key comes with another payload, for another object, or on another route. */
+/** Plans the trials that reuse an idempotency key with a different payload, object, or route. */
 
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
@@ -14,17 +14,20 @@ import { otherFieldsOf } from "../requests/other-fields.ts";
 import { nudged } from "../requests/other-values.ts";
 import { copyOf, haveOneUser, withCredentialsOf, withUsedKeys } from "../requests/variants.ts";
 
-/** A long suite sends a route hundreds of bodies. */
+/** Limits the other recorded bodies to try, because a large test suite sends hundreds to one route. */
 const BODIES_MAX = 3;
 
-/** Another value in each field, and the other recorded bodies of the route. */
+/**
+ * Plans trials that reuse the idempotency key with one field changed,
+ * or with another body that was recorded for the route.
+ */
 export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { request, contract } = route;
   const { name } = request;
   const kind = contract?.fingerprint === "none" ? "repeat" : "variation";
   const planOf = (one: FixedRequest, from: Start = {}): TrialPlan => {
     const sent = [name, join(route, one)];
-    // A key in a field may be unique only together with another field.
+    // A key in the body may be part of a composite key, so executing both requests is acceptable there.
     return sequenceTrial(kind, sent, { ...from, expects: request.onceBy === "header" ? [[name]] : [[name], sent] });
   };
   const plans = (await otherFieldsOf(route)).requests.map((one) => planOf(one));
@@ -34,7 +37,7 @@ export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialP
     const isOfSameObject = donor.request.path === request.request.path;
     if (effect === "refused" && isOfSameObject && kind === "variation") plans.push(...inPlaceOf(route, donor, other));
   }
-  // The id of an object that the test has made needs a second such object.
+  // If a field holds the id of an object that the test created, create a second object to get another valid id.
   const untried = await untriedFields(route, plans);
   const id = untried.length > 0 ? makerOf(route)?.id : undefined;
   const otherField = untried.find((field) => id !== undefined && fieldsOf(request.request).get(`/${field}`) === id);
@@ -43,20 +46,23 @@ export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialP
   return [...plans, planOf({ ...copyOf(request, `with another ${otherField}`, made.request), otherField }, made.from)];
 }
 
-/** The fields for which none of these plans has another valid value. */
+/** Lists the request fields that none of these trials changes, because no other valid value was found. */
 export async function untriedFields(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<readonly string[]> {
   const members = plans.flatMap(({ steps }) => steps.flatMap(membersIn));
   const tried = members.map((member) => route.run.plays.requestOf(member).otherField);
   return (await otherFieldsOf(route)).untried.filter((field) => !tried.includes(field));
 }
 
-/** The keys of earlier requests come with this one. */
+/** Plans trials that send this request with an idempotency key that an earlier request has used. */
 export function usedKeyPlans(route: JourneyRoute): readonly TrialPlan[] {
   const others = isShared(route, "caller") ? [] : withUsedKeys(route.request, route.all).map((one) => join(route, one));
   return others.map((other) => sequenceTrial("variation", [other], { expects: [[], [other]] }));
 }
 
-/** The same body and key, with another id in the path. The object is from the journey, a new one, or the next by its id. */
+/**
+ * Plans trials that send the same body and key to a different id in the path.
+ * The id comes from the recording, from incrementing the original, or from a newly created object.
+ */
 export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { request } = route;
   const {
@@ -82,11 +88,15 @@ export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPl
   const later = donors.slice(-1).flatMap((donor) => inPlaceOf(route, donor, copyAt(donor.request.path)));
   if (later.length > 0) return later;
   route.run.noteGap("payload", "partial", "the key came for no other object. Let the test use a second one");
-  // A new wallet refuses a payment. That proves little, but a success there is the response for the other wallet.
+  // Try the new object even if it refuses the request, as an empty wallet refuses a payment.
+  // A success would then be a wrong replay of the first object's response.
   return made?.isRefused ? atNew() : [];
 }
 
-/** The request with its key, for an object that is made as its own one was. Undefined: none can be made. */
+/**
+ * Creates a second object, and aims the request at it with the original key.
+ * Returns undefined if no object can be created.
+ */
 async function forNewObject(route: JourneyRoute) {
   const { request, run } = route;
   const series = run.plays.restoring.restarts ? null : await furtherObjects(route, 2);
@@ -102,7 +112,7 @@ async function forNewObject(route: JourneyRoute) {
   };
 }
 
-/** One for each set of fields in which they differ from the request. */
+/** Copies the request with other bodies that were recorded for its route, one for each distinct set of differing fields. */
 function otherBodies(route: JourneyRoute) {
   const { request } = route;
   const own = fieldsOf(request.request);
@@ -126,7 +136,7 @@ function otherBodies(route: JourneyRoute) {
   }));
 }
 
-/** The other requests of its route that had an effect. */
+/** Lists the other recorded requests to this route that had a different key, succeeded, and had an effect. */
 function siblingsIn(route: JourneyRoute): readonly JourneyRequest[] {
   const { request, all } = route;
   const others = all.filter((one) => one.route === request.route && one.key && one.key !== request.key);
@@ -137,10 +147,10 @@ function hasEffect({ run: { records } }: JourneyRoute, { changes }: Pick<Journey
   return changes.some(({ place }) => !records.includes(place));
 }
 
-/** The other request is valid only later in the journey, so it comes where the donor came. */
+/** Plans to send `other` at the position of the later request `donor` in the recording, because it is not valid earlier. */
 function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   const { request, run } = route;
-  // A later checkpoint lacks what the process has remembered.
+  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
   if (run.plays.restoring.restarts || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
   const story = `before ${donor.name}`;
   run.plays.checkpoints.set(story, donor.before);

@@ -1,4 +1,4 @@
-/** A key comes with another payload: a valid one, or an invalid one that is then corrected. */
+/** Scenarios that reuse an idempotency key with a different valid payload, or with the corrected version of an invalid one. */
 
 import type { Contract } from "../../../model/target/contract.ts";
 import { describe } from "../../../model/target/operation.ts";
@@ -7,7 +7,10 @@ import { playWithKey, type Sent } from "./key-play.ts";
 import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";
 import { meetInFlight, retried } from "./retry-scenarios.ts";
 
-/** The trials of the journey try more fields, for harm. */
+/**
+ * Limits the fields whose mismatch response is checked against the contract.
+ * payload-plans.ts checks more fields for wrong effects.
+ */
 const FIELDS_MAX = 6;
 const INVALID_AT_ONCE = 6;
 const NO_OTHER = { notChecked: "no other value of a field was accepted and changed the effect" };

@@ -1,4 +1,7 @@
-/** The same request comes again with its key: after the response, meanwhile, and after an error. */
+/**
+ * Scenarios that resend a request with the same idempotency key: after its response, while it is in flight,
+ * and after an error.
+ */
 import { parseJson } from "../../../core/json.ts";
 import { inLayout, withDecimalPoint } from "../../../core/payload-text.ts";
 import type { Seen } from "../../../model/run/key-checks.ts";
@@ -9,12 +12,12 @@ import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experi
 import { type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";
 
-/** A hold before the claim of the key shows nothing, so the next point is tried. */
+/** Limits the breakpoints to try. Several may be needed, because a pause before the key is claimed causes no conflict. */
 const HOLDS_MAX = 3;
-/** Without a statement to hold, only a burst can meet the first request. */
+/** The number of concurrent duplicates to send if the first request cannot be paused at a statement. */
 const BURST = 4;
 const REPLAY = "replay";
-/** Values that make an idempotency layer skip its work, if the contract names none. */
+/** Default values for a forged internal header. They might make an idempotency middleware skip its checks. */
 const FORGED_VALUES = ["true", "force"];
 
 export const retry: KeyScenario = {
@@ -49,7 +52,7 @@ export const otherSpelling: KeyScenario = {
     const decimal = withDecimalPoint(text);
     if (decimal === undefined)
       return shortly(reordered) === REPLAY ? reordered : { got: `reordered: ${shortly(reordered)}` };
-    // A typed language may refuse 10.0 as invalid, so no contract judges it.
+    // A strictly typed service may refuse 10.0 in place of 10, so this result is reported but not judged.
     const other = await retried(unjudged(route), {}, [{ request: changed(request, { body: Buffer.from(decimal) }) }]);
     if ([reordered, other].every((one) => shortly(one) === REPLAY)) return reordered;
     return { got: `reordered: ${shortly(reordered)}; 10.0 for 10: ${shortly(other)}` };
@@ -108,7 +111,7 @@ export const afterFailure: KeyScenario = {
   },
 };
 
-/** The other request comes while the first one is in flight. */
+/** Sends `other` while a first request with the same key is in flight, and describes the response to `other`. */
 export async function meetInFlight(route: KeyedRoute, other: Sent): Promise<Seen> {
   let seen: Seen | undefined;
   for (const at of (await holdPoints(route.run)).slice(0, HOLDS_MAX)) {
@@ -125,7 +128,7 @@ export async function meetInFlight(route: KeyedRoute, other: Sent): Promise<Seen
   return { notChecked: "none of its statements or calls can be held" };
 }
 
-/** What the retries get after the first request. */
+/** Sends a first request and then each retry, and describes the responses to the retries. */
 export function retried(route: KeyedRoute, first: Sent, retries: readonly Sent[]): Promise<Seen> {
   return playWithKey(route, async (play) => {
     const response = await play.send(first);

@@ -1,11 +1,11 @@
-/** A key comes again in another scope: from another user, or on another route. */
+/** Scenarios that reuse an idempotency key in a different scope: from another user, or on another route. */
 import { haveOneUser } from "../requests/variants.ts";
 import { acceptsSecond, otherUser } from "./key-experiments.ts";
 import { playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 import { retried } from "./retry-scenarios.ts";
 
-/** Each costs a play. */
+/** Limits the other routes on which the key is reused, because each one costs a restore and two requests. */
 const OTHER_ROUTES_MAX = 2;
 
 export const otherCaller: KeyScenario = {

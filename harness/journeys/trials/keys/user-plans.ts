@@ -1,4 +1,7 @@
-/** The trials in which a used key comes with other credentials: those of another user, or a second one of its own user. */
+/**
+ * Plans the trials that reuse an idempotency key with another user's credentials,
+ * or with a second credential of the same user.
+ */
 import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
@@ -15,7 +18,7 @@ const ONE_USER = "the test has one user. Let a second user send the request";
 const SIGNED_OUT = "the other user gets 401. Sign in both users before the request";
 const OWNER = /^(user|account|owner|customer|merchant|tenant)(_id)?$|^created_by/;
 
-/** A text says why there is no trial. */
+/** Plans trials in which another user sends the same idempotency key. Returns the reason as a string if none is possible. */
 export async function otherUserPlans(route: JourneyRoute): Promise<readonly TrialPlan[] | string> {
   const { request, run } = route;
   const { name } = request;
@@ -31,7 +34,7 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
   const later = others.some(({ effect }) => effect === "other")
     ? []
     : others.filter(({ effect }) => effect === "unknown-user");
-  // A later checkpoint lacks what the process has remembered.
+  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
   for (const { other } of run.plays.restoring.restarts ? [] : later) {
     const plan = await laterUserPlan(route, other);
     if (plan !== undefined) return [...plans, plan];
@@ -39,7 +42,10 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
   return plans.length > 0 ? plans : later.length > 0 ? SIGNED_OUT : ONE_USER;
 }
 
-/** A key belongs to its user, so a retry after a new sign-in or with another API key must not run again. */
+/**
+ * Plans a retry after a new sign-in or with another API key.
+ * An idempotency key belongs to the user, so that retry must not execute again.
+ */
 export async function secondCredentialPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { name } = route.request;
   const recorded = (await othersOf(route)).find(({ isSameUser, effect }) => isSameUser && effect === "same");
@@ -51,7 +57,7 @@ export async function secondCredentialPlans(route: JourneyRoute): Promise<readon
   return second ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })] : [];
 }
 
-/** `isSameUser` is undefined if nothing shows it. */
+/** Tries the request with other credentials from the recording. `isSameUser` is undefined if their owner is unknown. */
 async function othersOf(route: JourneyRoute) {
   const { request, all } = route;
   const others = [];
@@ -65,7 +71,7 @@ async function othersOf(route: JourneyRoute) {
   });
 }
 
-/** Its effect names an owner, which can only come from its credentials. */
+/** Whether the request stores an owner, such as `user_id`, that can only come from its credentials. */
 function storesOwner({ request, run: { records } }: JourneyRoute): boolean {
   const fields = [...fieldsOf(request.request).keys()].map((pointer) => snakeCased(pointer.slice(1)));
   if (request.route.includes(":id") || fields.some((field) => OWNER.test(field) || field.endsWith("_id"))) return false;
@@ -73,14 +79,17 @@ function storesOwner({ request, run: { records } }: JourneyRoute): boolean {
   return rows.some(({ cells }) => Object.keys(cells).some((column) => OWNER.test(snakeCased(column))));
 }
 
-/** After the recorded request. */
+/** Whether `other` has an effect of its own when it is sent after the recorded request. */
 async function takesEffect(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
   const { run } = route;
   const { trial } = await run.plays.of([run.name, join(route, other)]);
   return run.judge.runsAgain(run.record(), trial);
 }
 
-/** If the route makes calls, a third sequence shows the judge how many the other user causes with a key of their own. */
+/**
+ * Plans a trial in which another user reuses the key.
+ * If that causes outgoing calls, an extra baseline with a fresh key shows how many calls to expect.
+ */
 async function planOf(route: JourneyRoute, first: readonly string[], other: OfOtherUser, from: Start = {}) {
   const { request, run } = route;
   const sent = [...first, join(route, other)];
@@ -94,7 +103,10 @@ async function planOf(route: JourneyRoute, first: readonly string[], other: OfOt
   return sequenceTrial("variation", sent, { ...from, expects });
 }
 
-/** A service may scope its claims by user, and still look up a replay by the key alone. */
+/**
+ * Plans a retry by the second user.
+ * A service may store keys for each user, and still look up the saved response by the key alone.
+ */
 async function retryPlans(route: JourneyRoute, other: OfOtherUser): Promise<readonly TrialPlan[]> {
   const { name } = route.run;
   const second = join(route, other);
@@ -102,7 +114,7 @@ async function retryPlans(route: JourneyRoute, other: OfOtherUser): Promise<read
   return [sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] })];
 }
 
-/** The test signs this user in only later, so the key comes then. */
+/** Plans key reuse by a user who signs in later in the test. The trial starts after a recorded request of that user. */
 async function laterUserPlan(route: JourneyRoute, other: OfOtherUser): Promise<TrialPlan | undefined> {
   const {
     request,
@@ -115,7 +127,7 @@ async function laterUserPlan(route: JourneyRoute, other: OfOtherUser): Promise<T
   const [ours, theirs] = [await withFreshKey(request), await withFreshKey(other)];
   if (theirs.trial.end.responses[0]?.status === UNAUTHORIZED) return undefined;
   const isNamed = [request, other.donor].every((one) => userOf(one, route.all) !== undefined);
-  // Another session of the same user has the same effect.
+  // Only a different effect proves a different user, because a second session of the same user would write the same rows.
   const differs = ours.play.open.length === 0 && !plays.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
   return differs || (isNamed && theirs.play.open.length > 0) ? planOf(route, [], other, from) : undefined;
 }

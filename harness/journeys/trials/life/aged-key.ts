@@ -1,4 +1,4 @@
-/** Lets time pass for the key of a request, and waits for the cleanup of the service. */
+/** Simulates an old idempotency key: moves its stored timestamps back, and waits for the service's cleanup job. */
 
 import { until } from "../../../environment/until.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
@@ -9,18 +9,24 @@ import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { deletesOldRows } from "./cleanup-in-code.ts";
 
-/** Limits for the wait until a statement that deletes comes again. */
+/** How long to wait for the next run of the service's cleanup job, with and without `--quick`. */
 export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
-/** A cleanup may read its rows first, and delete them a moment later. */
+/**
+ * The idle time to wait after a cleanup statement, because the job may select its rows first and delete them a moment
+ * later.
+ */
 const AFTER_SWEEP_MS = 50;
 
-/** Restores the checkpoint, and resolves to the state `ms` later. `waitMs`: the limit for its cleanup. */
+/**
+ * Restores a checkpoint, makes the idempotency key `ms` older, waits up to `waitMs` for the cleanup job,
+ * and returns the new state.
+ */
 export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, waitMs: number): Promise<Checkpoint> {
   const { plays } = route.run;
   const { target } = plays;
   const places = placesOfKey(route);
   await target.restore(from, plays.restoring);
-  // The session of the user must stay valid.
+  // Move only the timestamps in tables that may hold the key, so that the user's session does not expire.
   const mayMove = (_: number, site: string): boolean =>
     !plays.keptTimes.has(site) && places.some((place) => site.startsWith(`${place}.`));
   if (ms > 0) await target.age(target.first, ms, false, mayMove);
@@ -38,7 +44,10 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   return target.checkpoint();
 }
 
-/** The state after the request and its job. In that of the recording, some times have grown older with the run. */
+/**
+ * Runs the request and its job, and returns a fresh checkpoint.
+ * The recorded checkpoint will not do, because some of its timestamps have aged since.
+ */
 export async function justCompleted({ run: { plays, name } }: JourneyRoute): Promise<Checkpoint> {
   const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
   await plays.send(sequenceTrial("clean", [name]), (play) => play.send([name], 0));
@@ -47,13 +56,16 @@ export async function justCompleted({ run: { plays, name } }: JourneyRoute): Pro
   return plays.target.checkpoint();
 }
 
-/** For `again`, whose service may be too young to have shown its cleanup. */
+/**
+ * Makes the key `ms` older for `idemproof again`.
+ * The service has only started, so this first waits to observe its cleanup job.
+ */
 export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpoint> {
   await until(async () => (await sweepsOf(route)).length > 0, CLEANUP_MS_MAX.quick, AFTER_SWEEP_MS);
   return aged(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
 }
 
-/** The statements that may remove or free its key, without the steps of its own work. */
+/** Lists the background statements that may delete or release the route's idempotency key. */
 export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
   const { plays, name, facts } = route.run;
   const { gate, polls } = plays.target;
@@ -64,7 +76,7 @@ export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
   return gate.sweeps.on(tables).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
 }
 
-/** The code deletes old rows from the table of its keys, in SQL or through a model, but no such statement has come. */
+/** Whether the service's source code deletes old idempotency keys, although no such statement was observed. */
 export async function hasUnobservedCleanup(route: JourneyRoute): Promise<boolean> {
   const { plays, facts } = route.run;
   if ((await sweepsOf(route)).some(({ deletes }) => deletes)) return false;
@@ -73,7 +85,10 @@ export async function hasUnobservedCleanup(route: JourneyRoute): Promise<boolean
   return holders.some((place) => texts.some(({ text }) => deletesOldRows(text, baseNameOf(place))));
 }
 
-/** Each new row may be the record of the key, and each row that comes and goes may be its lock. */
+/**
+ * Lists the tables that may hold the idempotency key or its lock: those in which the request inserts a row,
+ * even temporarily.
+ */
 function placesOfKey({ run: { plays, facts } }: JourneyRoute): readonly string[] {
   const { changes = [] } = plays.trials[0]?.end ?? {};
   return [

@@ -1,6 +1,6 @@
-/** Finds a cleanup in source code. That guess can only take a tick away. */
+/** Searches source code for a statement that deletes old rows. This heuristic can withhold a pass, but never grant one. */
 
-/** The parts of one statement are this close to its word `delete`. */
+/** How far from the word `delete` to look for the table name and the age condition. */
 const NEAR_CHARACTERS = 120;
 const IS_OLDER = /(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|(at|time|date)Before/i;
 

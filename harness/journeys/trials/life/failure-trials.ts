@@ -1,4 +1,7 @@
-/** The failures for which services have code of their own: deadlocks, 429s, declines, disconnects, and lasting outages. */
+/**
+ * Trials for failures that services handle specially: deadlocks, 429s, declined payments, client disconnects,
+ * and long outages.
+ */
 import { routeAt } from "../../../model/run/outbound.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
@@ -14,7 +17,10 @@ const PAYMENT = /charge|pay|capture|debit|transfer|refund|authori[sz]|withdraw/i
 const NOTICE = /mail|sms|message|notif|event|hook|receipt|track/i;
 const AMOUNT = /amount|cents|total|price/i;
 
-/** A quick run takes the last statement of a keyed request, because a rollback there undoes the most. */
+/**
+ * Injects deadlock errors.
+ * `--quick` tries only the last lock-taking statement of an idempotent request, where a rollback undoes the most.
+ */
 export const tryDeadlocks: Phase = async (route, extent) => {
   const { run, request } = route;
   const all = await pointsOf(route, extent, (one) => one.mayDeadlock === true);
@@ -60,7 +66,10 @@ export const tryDisconnects: Phase = async (route, extent) => {
     await run.try(faultTrial(run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
 };
 
-/** Only a 202 says that the job is the work. Routes that share a job may still treat its failure differently. */
+/**
+ * Keeps a provider down until the background job gives up. This needs a 202 response, which shows that the job is the
+ * main work. Routes that share a job are each tested, because they may handle its failure differently.
+ */
 export const tryOutages: Phase = async (route, extent) => {
   const { run, request } = route;
   if (!hasClientKey(route) || request.response.status !== ACCEPTED) return;
@@ -85,7 +94,7 @@ async function pointsOf(
   return sampled(points.filter(isWanted).filter(isReachable), isQuick).map(({ at }) => at);
 }
 
-/** Those over HTTP. */
+/** Lists the breakpoints at the request's outgoing HTTP calls. SMTP calls are left out. */
 async function callsOf(route: JourneyRoute, extent: Extent): Promise<readonly HandlerPoint[]> {
   return pointsOf(route, extent, ({ at }) => at.kind === "call" && standInOf(route, at)?.file.preset !== "smtp");
 }

@@ -1,4 +1,4 @@
-/** What the trials of a key's life share: the owner's settings, and the record of what they have seen. */
+/** Shared by the trials of leases, retention, and failures: reads the user's settings, and records the observed behaviour. */
 
 import type { KeySituation, Seen } from "../../../model/run/key-checks.ts";
 import { joinedLives, type KeyLife } from "../../../model/run/key-life.ts";
@@ -15,7 +15,7 @@ export function hasClientKey({ request: { key, onceBy } }: JourneyRoute): boolea
   return key !== undefined && (onceBy === "header" || onceBy === "field");
 }
 
-/** A contract says nothing about the ids of events. */
+/** Returns the contract if the client chooses the idempotency key. Contracts do not cover the event ids of webhooks. */
 export function promisesOf(route: JourneyRoute): Contract | undefined {
   return hasClientKey(route) ? route.contract : undefined;
 }
@@ -28,7 +28,10 @@ export function noteCheck(route: JourneyRoute, id: KeySituation, seen: Seen): vo
   noteLife(route, { checks: { [id]: seen } });
 }
 
-/** The judge asks the question. `tables.undecided: warn` accepts it. */
+/**
+ * Marks a scorecard cell as waiting for the user's answer.
+ * With `tables.undecided: warn`, the cell does not prevent a pass.
+ */
 export function noteQuestion({ run }: JourneyRoute, situation: SituationId, reason: string): void {
   run.noteGap(situation, run.facts.acceptsQuestions ? "limit" : "undecided", `${reason}: answer the question`);
 }

@@ -1,6 +1,6 @@
 /**
- * Measures for how long an abandoned key blocks its retry. A checkpoint that is taken while the request waits has what
- * a crash there would leave. So the search needs no kill, and no heartbeat renews the lease meanwhile.
+ * Measures how long the idempotency key of a crashed request blocks retries. A checkpoint taken while the request is
+ * paused holds what a crash would leave. So no kill is needed, and no heartbeat renews the lease.
  */
 import { onceFor } from "../../../core/once-for.ts";
 import { spanText } from "../../../core/span-text.ts";
@@ -17,10 +17,10 @@ import { aged } from "./aged-key.ts";
 import { hasClientKey, noteCheck, promisesOf } from "./key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
 
-/** Stored times age in whole seconds. */
+/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
 const MARGIN_MS = 1_000;
 
-/** The work of a sweep has ended after so much silence. */
+/** A background recovery job counts as finished after this much idle time. */
 const SWEEP_MS = 300;
 
 const NO_WAIT = "free at once after a crash";
@@ -50,7 +50,10 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   await run.try({ ...kill, words: `${kill.words}, and a retry after a lease of ${spanText(leaseMs)}`, patienceMs });
 };
 
-/** The request has committed its claim there, and has not made its effect. Undefined: it commits both together. */
+/**
+ * Finds a breakpoint after the request has committed its idempotency key and before its effect.
+ * Undefined if both commit together.
+ */
 export async function claimedPoint({ run }: JourneyRoute): Promise<HandlerPoint | undefined> {
   const held = leasePoints(await handlerOf(run, run.name), false, false).map(({ at }) => at);
   const effect = await effectPoint(run);
@@ -60,7 +63,7 @@ export async function claimedPoint({ run }: JourneyRoute): Promise<HandlerPoint 
 async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<Checkpoint | undefined> {
   let taken: Promise<Checkpoint | undefined> | undefined;
   const onHit = (): Promise<"go"> => {
-    // The request may have locked a whole table. The caller reports that.
+    // The checkpoint fails if the paused request has locked a whole table. The caller then reports the lease as not checked.
     taken = plays.target.checkpoint().catch(() => undefined);
     return taken.then(() => "go");
   };
@@ -73,7 +76,10 @@ async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerP
   return taken;
 }
 
-/** Most retries take over by themselves. Only if none does, each play waits for a sweep. */
+/**
+ * Measures the lease and formats it, such as "≤ 30 s".
+ * The search waits for a background recovery job only if retries alone never free the key.
+ */
 async function lengthInWords(route: JourneyRoute, abandoned: Checkpoint): Promise<string> {
   const last = lastLeaseOf(route.run.plays.target);
   for (const waitMs of [0, POLL_MS_MAX]) {
@@ -89,7 +95,7 @@ async function retryAfter(route: JourneyRoute, abandoned: Checkpoint, ms: number
   const { plays, name } = route.run;
   const play = new Play(plays, sequenceTrial("clean", [name]), await aged(route, abandoned, ms, waitMs));
   await play.send([name], 0);
-  // A sweep may have taken the key over a moment earlier.
+  // A background job may have taken over the key a moment earlier, so let it finish and retry once more.
   if (play.open.length > 0 && plays.target.gate.job.worker !== undefined) {
     await plays.target.settle(SWEEP_MS);
     await play.send([name], 0);

@@ -1,4 +1,7 @@
-/** The repeat comes where the record of its key may be missing: after a crash of the database, or in another database. */
+/**
+ * Trials that retry where the stored idempotency key may be missing: after a database crash,
+ * or on a replica with its own database.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { Play } from "../../play/play.ts";
@@ -6,12 +9,18 @@ import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { hasClientKey } from "./key-life.ts";
 
-/** A restore does not wait for its commit to be written. PostgreSQL does that within three times `wal_writer_delay`. */
+/**
+ * The time for a restored checkpoint to reach the disk.
+ * PostgreSQL flushes an asynchronous commit within three times `wal_writer_delay`.
+ */
 const WRITTEN_MS = 700;
-/** The server needs a moment to notice its killed process, and to end the others. */
+/** The time that PostgreSQL needs to notice that one of its processes was killed, and to stop the others. */
 const NOTICED_MS = 200;
 
-/** A replica whose clean play differs gets no other trial. If it accepts the request, it must know its key. */
+/**
+ * Sends the retry to a replica that other trials skip because it behaves differently.
+ * If that replica accepts the request at all, it must recognize the used key.
+ */
 export const tryOtherReplica: Phase = async ({ run, request }) => {
   const { plays, name } = run;
   const isLeftOut = plays.replicas < plays.tools.stage.running.urls.length;
@@ -25,7 +34,7 @@ export const tryOtherReplica: Phase = async ({ run, request }) => {
   await run.try(sequenceTrial("repeat", [name, name], { crossesReplicas: true, expects: [[name]], words }));
 };
 
-/** Only a whole run has it, because the database and the service must start again. */
+/** Retries the request after a database crash. `--quick` skips this, because the database and the service must restart. */
 export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
   const { run, request } = route;
   const { name, plays } = run;
@@ -46,7 +55,10 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
   );
 };
 
-/** The state after the request, as the database recovers it. The service is down meanwhile, so no cleanup runs. */
+/**
+ * Crashes the database after the request, and returns the recovered state.
+ * The service is stopped meanwhile, so no cleanup job runs.
+ */
 export async function afterCrash({ run: { plays, name }, request }: JourneyRoute): Promise<Checkpoint> {
   const { target, tools } = plays;
   const play = new Play(plays, sequenceTrial("clean", []), await target.restore(request.after));
@@ -56,7 +68,7 @@ export async function afterCrash({ run: { plays, name }, request }: JourneyRoute
     await tools.faults.around({ fault: "database-crash" }, play.trial.namesOf(play.memberOf(name)), () =>
       sleep(NOTICED_MS),
     );
-    // With the earlier time, a restore makes the key as young as it was before the recovery.
+    // Date the checkpoint before the crash, so that the time spent on recovery does not count toward the key's age.
     recovered = { ...(await target.checkpoint()), atMs: play.base.atMs };
   });
   return recovered;

@@ -1,4 +1,7 @@
-/** Measures for how long a service remembers a key, and repeats the request late in the time that it must last. */
+/**
+ * Measures how long a service remembers an idempotency key,
+ * and retries the request shortly before the required retention ends.
+ */
 
 import { spanText } from "../../../core/span-text.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
@@ -10,11 +13,17 @@ import { aged, CLEANUP_MS_MAX, hasUnobservedCleanup, justCompleted, sweepsOf } f
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "./key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
 
-/** Stores count whole seconds, and a busy machine needs some more for the repeat. */
+/** Margins around the expiry of a key. Stores count whole seconds, and a busy machine needs a few more to send the retry. */
 const MARGIN_MS = { measured: 1_000, promised: 4_000 };
-/** A restore does not make a very old key young again, so its trial leaves room for a long run. */
+/**
+ * The share of the promised retention after which the retry is sent.
+ * The rest is slack, because a very old key keeps ageing in real time during a long run.
+ */
 const PROMISED_SHARE = 0.98;
-/** A search that takes longer shows its bounds so far. Each of its plays waits for the cleanup. */
+/**
+ * If one probe takes longer than this, because it waits for a slow cleanup job,
+ * only rough bounds of the retention are measured.
+ */
 const SLOW_PLAY_MS = 6_000;
 
 const SLOW_CLEANUP = "the cleanup of keys runs too seldom. Let it run every few seconds in tests";
@@ -51,7 +60,7 @@ function leaveOut(route: JourneyRoute, reason: string): void {
   noteCheck(route, "expired-retention", { notChecked: reason });
 }
 
-/** Undefined: even the oldest key is remembered. */
+/** Finds bounds for the age at which the service forgets an idempotency key. Undefined if it remembers even the oldest key. */
 async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | undefined): Promise<Bounds | undefined> {
   let slowestMs = 0;
   const isForgotten = async (ms: number): Promise<boolean> => {
@@ -67,7 +76,7 @@ async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | un
   return isSoon ? { keptMs: 0, withinMs: Math.min(withinMs, AGES_MS.claim) } : { keptMs: AGES_MS.claim, withinMs };
 }
 
-/** The repeat makes an effect that the first request has made too. */
+/** Whether a retry duplicates an effect of the first request when the idempotency key is `ms` old. */
 async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): Promise<boolean> {
   const { run, request } = route;
   const { plays, name } = run;
@@ -75,7 +84,7 @@ async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): 
   const play = new Play(plays, sequenceTrial("repeat", [name], { expects: [[]] }), base);
   plays.target.gate.reset();
   await play.send([name], 0);
-  // A job that the age has made due writes too, but not as a part of the request.
+  // Detect a replay by the request's own statements, because skipping time may also trigger background jobs that write.
   const { observed } = plays.target.gate;
   const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
   if (isReplay || play.open.length > 0) return false;
@@ -89,7 +98,10 @@ async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): 
   return level === "failure" && again.some(({ place }) => places.includes(place));
 }
 
-/** Late in the retention. The key also grows older in real time, so a slow play is repeated with a younger one. */
+/**
+ * Creates a checkpoint in which the key is close to the end of its retention.
+ * Real time ages the key too, so a slow attempt is repeated with a younger key.
+ */
 async function lateKey(route: JourneyRoute, retentionMs: number, waitMs: number) {
   const { request, run } = route;
   if (run.facts.keyLife?.forgotten === undefined)

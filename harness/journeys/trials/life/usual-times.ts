@@ -1,4 +1,4 @@
-/** People set a lease or a retention to a round time, so a few plays can find it. */
+/** Leases and retention periods are usually round durations, so a binary search over those needs only a few probes. */
 
 const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000] as const;
 
@@ -13,12 +13,15 @@ const USUAL_MS = [
 ];
 
 export interface Bounds {
-  /** The longest time after which it had not ended. */
+  /** The longest tested time after which the lease or key had not yet expired. */
   readonly keptMs: number;
   readonly withinMs: number;
 }
 
-/** Narrows the bounds to two usual times that follow each other. `likely`: the result on another route. */
+/**
+ * Narrows the bounds to two adjacent round durations by binary search.
+ * `likely`, the result of another route, is tried first.
+ */
 export async function narrowed(
   bounds: Bounds,
   hasEnded: (ms: number) => Promise<boolean>,

@@ -1,4 +1,4 @@
-/** Whose credentials a request has, and how to get a second credential of the same user. */
+/** Identifies the user behind a request's credentials, and obtains a second credential for that user. */
 
 import { parseJson, valueAt } from "../../../core/json.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
@@ -18,7 +18,10 @@ const TOKEN_CHARACTERS_MIN = 12;
 const USER_FIELD = /\/(e?mail|user(_?name|_?id)?|login|phone|client_?id)$/i;
 const SIGN_IN = /log_?-?in|sign_?-?in|session|token|auth(enticate)?$/i;
 
-/** The user whom its sign-in, its token, or a header names. Undefined: the journey does not show that. */
+/**
+ * Identifies the request's user from its token, its sign-in, or a header.
+ * Undefined if the recording does not show the user.
+ */
 export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]): string | undefined {
   const credentials = credentialsOf(request);
   const [, claims = ""] = /\beyJ[\w-]+\.([\w-]+)\./.exec(String(credentials)) ?? [];
@@ -33,8 +36,8 @@ export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]):
 }
 
 /**
- * Repeats the user's sign-in after the request, and keeps that state as the story `AFTER_SIGN_IN`. Resolves to the
- * request with the new credential. Undefined: the journey has no such sign-in, or that gives the same credential.
+ * Signs the user in again after the request, and saves that state as the checkpoint `AFTER_SIGN_IN`.
+ * Returns the request with the new credential, or undefined if there is no sign-in or it returns the same credential.
  */
 export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedRequest | undefined> {
   const { request, run, all } = route;
@@ -63,7 +66,7 @@ export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedReque
   return copyOf(request, SECOND_CREDENTIAL, other);
 }
 
-/** The earlier request whose response has its credential. */
+/** Finds the earlier sign-in request whose response issued this request's credential. */
 function issuerOf(request: JourneyRequest, all: readonly JourneyRequest[]): JourneyRequest | undefined {
   const credentials = String(credentialsOf(request));
   const issues = ({ response }: JourneyRequest) =>
@@ -75,7 +78,7 @@ function userIn({ request }: JourneyRequest): string | undefined {
   return [...fieldsOf(request)].find(([pointer]) => USER_FIELD.test(pointer))?.[1];
 }
 
-/** By the name of their cookie, or by their pointer. */
+/** Collects the values in a response that are long enough to be tokens, keyed by cookie name or JSON pointer. */
 function tokensIn({ headers, body }: Responded): ReadonlyMap<string, string> {
   const fields = bodyFields(body.text, "");
   const cookies = [...(headers["set-cookie"] ?? "").matchAll(/(?:^|[,\n]\s*)([\w.-]+)=([^;,\s]+)/g)];

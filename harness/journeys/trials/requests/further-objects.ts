@@ -1,4 +1,7 @@
-/** Makes more objects like the one that a request acts on, with the earlier request whose response has named it. */
+/**
+ * Creates more objects like the one that a request acts on.
+ * For `POST /orders/7/pay`, it repeats the request that created order 7.
+ */
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
@@ -13,20 +16,23 @@ import { hasUsualSize, withRaised } from "./raised-amounts.ts";
 import { type Series, type Siblings, withNewValues } from "./siblings.ts";
 import { copyOf, withNewKey } from "./variants.ts";
 
-/** A shorter value names a row only if it is its key. */
+/** A value of this length can identify a row from any column. A shorter value must be the row's primary key. */
 const NAME_CHARACTERS_MIN = 12;
 
-/** A phase may run again, and its requests must then find the same objects. */
+/** Caches the ids of the objects created for each checkpoint, so that a repeated trial addresses the same objects. */
 const idsByCheckpoint = new WeakMap<Checkpoint, readonly string[]>();
 
 interface Maker {
   readonly request: JourneyRequest;
-  /** Where its response names the new object. */
+  /** The JSON pointer to the new object's id in the response. */
   readonly pointer: string;
   readonly id: string;
 }
 
-/** The recorded request, and its copies for new objects. Null: the service made no further one. */
+/**
+ * Creates up to `count - 1` more objects, and returns the recorded request with a copy for each.
+ * Null if none could be created.
+ */
 export async function furtherObjects(
   route: JourneyRoute,
   count: number,
@@ -54,7 +60,10 @@ export async function furtherObjects(
   return { nth, length: ids.length, from: { story } };
 }
 
-/** With the recorded one. The stores then have these objects. */
+/**
+ * Creates objects until there are `count`, and leaves them in the stores.
+ * Returns their ids, starting with the recorded object's.
+ */
 async function madeIds(route: JourneyRoute, maker: Maker, copies: Siblings, count: number): Promise<readonly string[]> {
   let ids: string[] = [];
   await route.run.plays.send(sequenceTrial("clean", []), async (play) => {
@@ -70,7 +79,10 @@ async function madeIds(route: JourneyRoute, maker: Maker, copies: Siblings, coun
   return ids;
 }
 
-/** The first two requests change one row, or each may read the row that the other one writes. */
+/**
+ * Whether the first two requests of the series can conflict: they change the same row,
+ * or one may read what the other writes.
+ */
 export async function shareState(route: JourneyRoute, { nth, from }: Series): Promise<boolean> {
   const { plays, name, records } = route.run;
   const other = await plays.of([join(route, nth(2))], from);
@@ -78,20 +90,23 @@ export async function shareState(route: JourneyRoute, { nth, from }: Series): Pr
   const { changes } = (await plays.of([name], from)).trial.end;
   const readsOf = (place: string) =>
     other.points.filter(({ at, tables }) => at.kind === "read" && tables.includes(baseNameOf(place)));
-  // No proxy observes the reads of SQLite.
+  // No statement was observed, as with SQLite, so assume that the requests share state.
   if (other.points.length === 0) return true;
   return other.trial.end.changes
     .filter(({ place, kind }) => kind !== "call" && !records.includes(place))
     .some(({ kind, place, row }) => {
       const reads = readsOf(place);
       if (kind === "insert") return reads.length > 0;
-      // One plain read finds only its own row.
+      // Assume that a single read without an aggregate fetches only the request's own row.
       const readsOthers = reads.length > 1 || /\b(sum|count|max)\b/.test(reads[0]?.at.statement?.name ?? "");
       return readsOthers || changes.some((one) => one.place === place && one.row === row);
     });
 }
 
-/** The latest one whose row the request changes, or else the latest one. */
+/**
+ * Finds the latest earlier request that created an object whose id this request uses.
+ * It prefers an object that this request changes.
+ */
 export function makerOf({ request, all }: JourneyRoute): Maker | undefined {
   const earlier = all.slice(0, all.indexOf(request)).filter((one) => !one.isSigned && one.answer !== "untested");
   const changedByIt = changedRows(request.before, request.settled);
@@ -114,7 +129,7 @@ export function makerOf({ request, all }: JourneyRoute): Maker | undefined {
   return makers.find(({ isChanged }) => isChanged) ?? makers[0];
 }
 
-/** Undefined: neither its path nor its body has that id. */
+/** Replaces an id in the request's path or body. Returns undefined if neither contains the id. */
 function withId(request: HttpRequest, id: string, other: string): HttpRequest | undefined {
   const parts = request.path.split(/([/?&=])/);
   if (parts.includes(id))

@@ -1,4 +1,4 @@
-/** What a changed copy of a request does if it comes alone, compared with the recorded request. */
+/** Sends a modified copy of a request on its own, and compares its effect with that of the recorded request. */
 import { onceFor } from "../../../core/once-for.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
@@ -11,7 +11,7 @@ export type Effect = "unknown-user" | "refused" | "same" | "other";
 
 const knownEffects = onceFor((_: RouteRun) => new Map<string, Effect>());
 
-/** Plays a request of this name only the first time. */
+/** Returns the effect of sending only this request. The result is cached by the request's name. */
 export async function effectAlone(route: JourneyRoute, request: FixedRequest): Promise<Effect> {
   const known = knownEffects(route.run);
   const effect = known.get(request.name) ?? (await playedAlone(route, request)).effect;
@@ -19,7 +19,7 @@ export async function effectAlone(route: JourneyRoute, request: FixedRequest): P
   return effect;
 }
 
-/** `refusal`: the body of the response, if that is no success. The request does not become a member of the route. */
+/** Sends only this request, without keeping it registered for trials. If it is refused, `refusal` holds the response body. */
 export async function playedAlone(
   { run }: JourneyRoute,
   request: FixedRequest,

@@ -1,4 +1,7 @@
-/** For each field of a request, finds a copy with the same key and another valid value that has another effect. */
+/**
+ * For each field of a request, searches for a different valid value that changes the effect.
+ * The idempotency key stays the same.
+ */
 import { onceFor } from "../../../core/once-for.ts";
 import { isSecretField } from "../../../model/target/secret-names.ts";
 import type { FixedRequest } from "../../play/play.ts";
@@ -12,9 +15,12 @@ import { unsentFieldsOf, withUnknownField } from "./unsent-fields.ts";
 import { copyOf } from "./variants.ts";
 
 const FIELDS_MAX = 40;
-/** Each costs a play. A service that has accepted any text may still have taken a default for it. */
+/**
+ * Limits the values tried for one field.
+ * A value with an unchanged effect does not end the search, because the service may have replaced it with a default.
+ */
 const VALUES_MAX = { afterRefusal: 8, afterSameEffect: 2 };
-/** Of each table. */
+/** Limits the rows of each table that are searched for candidate values. */
 const ROWS_MAX = 200;
 
 export interface OtherFields {
@@ -25,7 +31,7 @@ export interface OtherFields {
 
 const known = onceFor((_: RouteRun) => ({}) as { found?: OtherFields });
 
-/** Searches only the first time. */
+/** Returns copies of the request that each change one field. The result is cached for each route. */
 export async function otherFieldsOf(route: JourneyRoute): Promise<OtherFields> {
   const own = known(route.run);
   own.found ??= await search(route);
@@ -38,7 +44,7 @@ async function search(route: JourneyRoute): Promise<OtherFields> {
   const fields = [...bodyFieldsOf(request), ...partFieldsOf(request), ...inQuery].filter(
     ({ value }) => String(value) !== key,
   );
-  // The later items of a long list must not keep another field from its turn.
+  // Sort array items after the first to the end, so that a long array does not use up the limit on fields.
   const isOfLaterItem = ({ name }: BodyField): number => Number(/\/[1-9]\d*(\/|$)/.test(name));
   const ordered = fields.toSorted((one, other) => isOfLaterItem(one) - isOfLaterItem(other));
   const requests: FixedRequest[] = [];
@@ -68,7 +74,7 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
     refusal,
     texts: route.run.plays.tools.stage.target.texts?.() ?? [],
   });
-  // Another password or token would be that of another user.
+  // Try no further values for a password or token, because a valid one would belong to another user.
   const most = isSecretField(field.name) ? 0 : VALUES_MAX[isAccepted ? "afterSameEffect" : "afterRefusal"];
   for (const other of values.slice(0, most).map(copyWith)) {
     const played = await playedAlone(route, other);
@@ -84,13 +90,16 @@ async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequ
     const other = await withOtherValue(route, field);
     if (typeof other !== "string") accepted.push(other);
   }
-  // A service that stores its whole body has another effect for any field.
+  // If even a made-up field changes the effect, the service stores the whole body, and the guessed fields prove nothing.
   const storesAll =
     accepted.length > 0 && (await playedAlone(route, withUnknownField(route.request))).effect === "other";
   return storesAll ? [] : accepted;
 }
 
-/** Such as the other products, for the id of a product. The table that the field names comes first. */
+/**
+ * Collects values from the columns that contain this field's value, such as other product ids.
+ * Tables named like the field come first.
+ */
 function storedBeside({ request }: JourneyRoute, { name, value }: BodyField): readonly string[] {
   const [noun = ""] = leafOf(name).split("_");
   const tables = [...tablesIn(request.before)].sort(

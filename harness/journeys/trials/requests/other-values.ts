@@ -1,16 +1,22 @@
-/** Other values that a field may accept. Each is only a candidate: a play shows whether it is valid and changes the effect. */
+/**
+ * Suggests other values for a request field.
+ * The caller must send each one to learn whether it is valid and changes the effect.
+ */
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import type { SourceText } from "../../../model/target/target.ts";
 
-/** From each source, so that a long list does not hide the next source. */
+/** Limits the candidates from each source of values, so that one long list does not crowd out the others. */
 const VALUES_MAX = 3;
-/** The members of an enum are this close to each other. */
+/** How far from a value in the source code to look for other members of its enum. */
 const NEAR_CHARACTERS = 120;
 const PLACES_MAX = 20;
 const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZG";
 const DAY_MS = 86_400_000;
-/** By the name of a field. A value from a list also selects that list. */
+/**
+ * Well-known codes, such as currencies.
+ * A list applies if its pattern matches the field's name, or if it contains the recorded value.
+ */
 const CODES: readonly (readonly [RegExp, string])[] = [
   [/currency|ccy/, "USD EUR GBP CAD JPY CHF AUD INR BRL"],
   [/currency|ccy/, "840 978 826"],
@@ -24,26 +30,26 @@ const CODES: readonly (readonly [RegExp, string])[] = [
 ];
 
 export interface ValueSources {
-  /** What other requests of the journey send in a field of this name. */
+  /** The values that recorded requests send in fields of the same name. */
   readonly sent: readonly unknown[];
-  /** What other rows have in the columns that hold this value. */
+  /** The values of other rows in the database columns that contain the recorded value. */
   readonly stored: readonly string[];
   /** The response to an invalid value, which often lists the valid ones. */
   readonly refusal: string;
   readonly texts: readonly SourceText[];
 }
 
-/** The first candidate. It needs no source. */
+/** Returns the simplest different value: the next number, the opposite boolean, or the text with one character changed. */
 export function nextValue(value: unknown): unknown {
   return typeof value === "number" ? value + 1 : typeof value === "boolean" ? !value : nudged(String(value));
 }
 
-/** The last letter or digit becomes the next of its kind, so that the text keeps its form. */
+/** Increments the last letter or digit, so that the text keeps its format: `order-17` becomes `order-18`. */
 export function nudged(text: string): string {
   return text.replace(/[a-z\d](?=[^a-z\d]*$)/i, (last) => NEXT.charAt(NEXT.indexOf(last) + 1));
 }
 
-/** The further candidates. The sources take turns, and each value has the type of the recorded one. */
+/** Lists more candidate values for a field, taken from the sources in rotation. Each has the type of the recorded value. */
 export function otherValues(name: string, value: unknown, { sent, stored, refusal, texts }: ValueSources): unknown[] {
   if (typeof value === "boolean") return [];
   const text = String(value);
@@ -63,7 +69,7 @@ export function otherValues(name: string, value: unknown, { sent, stored, refusa
   return [...new Set(inTurns)].map((one) => (typeof value === "number" ? Number(one) : one));
 }
 
-/** `sku` for `lineItems/0/sku`. */
+/** Returns the last name in a field's path, in snake case: `sku` for `lineItems/0/sku`. */
 export function leafOf(name: string): string {
   return snakeCased(name.split(/[/[\]]/).findLast((part) => /\D/.test(part)) ?? name);
 }
@@ -76,7 +82,10 @@ function codesLike(name: string, value: string): readonly string[] {
   });
 }
 
-/** The words that stand beside the value in the same way: in a list, an enum, a check, or as keys of a map. */
+/**
+ * Finds the words that these texts list next to `value`, as in an array, an enum, a check constraint,
+ * or the keys of a map.
+ */
 function listedWith(value: string, texts: readonly string[]): readonly string[] {
   if (!/^[a-z][\w.-]{0,39}$/i.test(value)) return [];
   const pattern = new RegExp(`(?<![\\w.-])${value.replaceAll(".", "\\.")}(?![\\w-])`, "gi");
@@ -100,7 +109,7 @@ function listedWith(value: string, texts: readonly string[]): readonly string[] 
   return ranked.sort((one, other) => one.rank - other.rank).map(({ word }) => word);
 }
 
-/** Its closing quote, and the colon of a key. */
+/** Returns the closing quote and the colon that follow a word, if any. Items of one list have the same punctuation. */
 function formAt(text: string, at: number, word: string): string {
   const [form = ""] = /^["'`]?:?/.exec(text.slice(at + word.length, at + word.length + 2)) ?? [];
   return /^["'`]/.test(form) && text[at - 1] !== form[0] ? "" : form;

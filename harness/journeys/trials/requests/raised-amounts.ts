@@ -1,4 +1,7 @@
-/** A test spends 5 of 10,000, so a few repeats do not reach the limit. Clean plays find a larger amount that still fits. */
+/**
+ * Searches for a larger amount that the service still accepts.
+ * If a test spends 5 of a balance of 10,000, a few repeats would never reach the limit.
+ */
 import { Failure } from "../../../core/fail.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
@@ -8,13 +11,16 @@ import { bodyFieldsOf } from "../../record/body-fields.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { copyOf } from "./variants.ts";
 
-/** Of the last amount that fits, fewer than so many requests reach the limit. */
+/**
+ * The factor by which an amount grows in each step.
+ * Fewer than this many requests with the largest accepted amount reach the limit.
+ */
 const STEP = 8;
-/** Sums of larger amounts overflow usual columns. */
+/** The largest amount to try. Sums of larger amounts could overflow common column types. */
 const AMOUNT_MAX = 5_000_000;
 const FIELDS_MAX = 4;
 
-/** The largest multiple that fits, for each number of the body. */
+/** For each number in the request body, yields the largest tried multiplier that the service accepts. */
 export async function* raisedAmountsOf(
   { request, key }: JourneyRequest,
   fits: (raised: RaisedAmount) => Promise<boolean>,
@@ -42,7 +48,10 @@ export function withRaised(request: JourneyRequest, raised: RaisedAmount | undef
   return { ...request, ...copyOf(request, `(${field} ${text})`, larger) };
 }
 
-/** A quantity that adds a row for each piece must not grow further. */
+/**
+ * Whether the request wrote about as many rows as in the recording.
+ * A quantity that inserts one row for each unit must not be raised.
+ */
 export async function hasUsualSize(play: Play, recorded: JourneyRequest): Promise<boolean> {
   const { target, quietMs } = play.setting;
   await target.settle(quietMs);

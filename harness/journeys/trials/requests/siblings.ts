@@ -1,6 +1,6 @@
 /**
- * Further operations of the same kind as a recorded request. With a key, they have new keys. Without one, a value such
- * as a name may be what makes a request the same, and a clean play shows whether the service takes another.
+ * Makes "siblings": copies of a recorded request that count as new operations. A sibling gets a new idempotency key.
+ * If the request has no key and cannot be repeated, a unique value such as a name changes instead.
  */
 
 import type { FixedRequest } from "../../play/play.ts";
@@ -12,20 +12,23 @@ import { type JourneyRoute, join } from "../journey-route.ts";
 import { copyOf, withNewKey } from "./variants.ts";
 
 const FIELDS_MAX = 3;
-/** The end of the first word, so that an address or a file name keeps its form. */
+/** Matches the last two characters of the first word. Changing only those keeps an email address or a file name valid. */
 const FREE_PART = /(?<=^[a-z\d]+)[a-z\d]{2}(?![a-z\d])/i;
 
-/** `number`: from 1. */
+/** Returns the nth copy of a request that counts as a new operation. `number` starts at 1. */
 export type Siblings = (number: number) => FixedRequest;
 
-/** So many requests of one kind, and the checkpoint on which they can be sent. */
+/** A numbered series of similar requests, and the checkpoint from which they can be sent. */
 export interface Series {
   readonly nth: Siblings;
   readonly length: number;
   readonly from: { readonly story?: string };
 }
 
-/** Null: there is no way to make one, or no check that two of them could both pass. */
+/**
+ * Returns a factory for copies of the request that count as new operations.
+ * Null if none can be made, or if the request has no read-then-insert to race.
+ */
 export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> {
   const { request, run } = route;
   if (request.isSigned) return null;
@@ -39,7 +42,10 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
   return null;
 }
 
-/** The ways to change the texts that the request has newly stored: all of them, and then each alone. */
+/**
+ * Returns factories for copies of the request with new values in the text fields that it stored.
+ * The first changes all those fields, and the others one each.
+ */
 export function withNewValues(request: JourneyRequest): readonly Siblings[] {
   const isNew = (value: string): boolean =>
     holds(request.settled, JSON.stringify(value)) && !holds(request.before, JSON.stringify(value));

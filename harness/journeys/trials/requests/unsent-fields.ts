@@ -1,6 +1,6 @@
 /**
- * The optional fields that the test leaves out, such as `capture`. A column of the effect that the request does not fill
- * suggests one, if the code reads a field of that name. A play then shows whether the service knows it.
+ * Guesses optional request fields that the test omits, such as `capture`. A candidate is a column of an inserted row
+ * that the request does not send, and whose name the source code reads as a field.
  */
 import { isMap, parseJson, pointerTo } from "../../../core/json.ts";
 import { withValue } from "../../../core/payload-text.ts";
@@ -17,12 +17,12 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { leafOf } from "./other-values.ts";
 import { copyOf } from "./variants.ts";
 
-/** Each costs up to a few plays. */
+/** Limits the guessed fields, because each one costs a few restores and requests. */
 const FIELDS_MAX = 4;
 const OF_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
 const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
 
-/** Each has the value that the effect has without it. */
+/** Lists the optional fields that the request seems to omit, each with the default value that the service stored. */
 export function unsentFieldsOf({ request: { request, before, settled }, run }: JourneyRoute): readonly BodyField[] {
   if (!isMap(parseJson(bodyTextOf(request)))) return [];
   const sent = bodyFieldsOf(request).flatMap(({ name }) => name.split("/").map(leafOf));

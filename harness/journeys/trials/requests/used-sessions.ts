@@ -1,6 +1,7 @@
 /**
- * A copy of a request has the cookies and the CSRF token of the original, which another client would not have. If the
- * first response ends that session, the copy is refused in sequence and accepted in a race. That shows no limit.
+ * Detects refusals that only a reused session causes. A copied request has the original's cookies and CSRF token. If
+ * the first response ends that session, the copy is refused in sequence but accepted in a race, which would look like
+ * an exceeded limit.
  */
 import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
 import { CSRF_NAME } from "../../../model/target/secret-names.ts";
@@ -13,16 +14,19 @@ import type { FixedRequest, Play } from "../../play/play.ts";
 import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 
-/** A shorter value is a setting, and no session. */
+/** The minimum length of a session token. A shorter cookie value is probably a setting. */
 const TOKEN_CHARACTERS_MIN = 8;
 /** These statuses mean a bad session, whatever their body says. */
 const OF_SESSION = [401, 419, 440];
-/** So much text before a token finds its place in another response. */
+/** How much of the text before a token is used to locate the new token in another response. */
 const CONTEXT_CHARACTERS = 16;
 
 type Pair = readonly [first: string, second: string];
 
-/** After the first member, only its session keeps the second one from a success. The run then says so. */
+/**
+ * Whether the second request is refused only because the first one ended their shared session.
+ * If so, the report notes the skipped race.
+ */
 export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start: Start = {}): Promise<boolean> {
   const { plays, omitted, facts } = route.run;
   const { play } = await plays.of(pair, start);
@@ -31,7 +35,7 @@ export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start
   const tokens = usedTokensOf(second.request, first);
   if (!(await isLikeUnknownToken(route, second, tokens, refusal, start))) return false;
   const inOwnSession = (before: readonly string[]) => succeedsInOwnSession(route, before, second, tokens, start);
-  // The refusal of the session may hide that of a real limit.
+  // If the second request works alone in a fresh session, but not after the first, a real limit refuses it too.
   if (!(await inOwnSession([pair[0]])) && (await inOwnSession([]))) return false;
   omitted.add(
     `${facts.route} did not race with another request of its session, because its response ends that session`,
@@ -39,7 +43,7 @@ export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start
   return true;
 }
 
-/** The cookies that the response replaces, and each CSRF token, which may be valid only once. */
+/** Lists the tokens that the request may have used up: the cookies that its response replaces, and its CSRF tokens. */
 function usedTokensOf(request: HttpRequest, { headers }: Responded): readonly string[] {
   const set = cookiesIn(headers);
   const cookies = [...cookiesSentIn(request.headers)].filter(([name, value]) => (set.get(name) ?? value) !== value);
@@ -51,7 +55,10 @@ function usedTokensOf(request: HttpRequest, { headers }: Responded): readonly st
   return [...new Set(values)].filter(({ length }) => length >= TOKEN_CHARACTERS_MIN);
 }
 
-/** The request alone gets the same refusal if one of its tokens is unknown to the service. */
+/**
+ * Whether corrupting one of the request's tokens causes the same refusal,
+ * which shows that the refusal is about the session.
+ */
 async function isLikeUnknownToken(
   route: JourneyRoute,
   one: FixedRequest,
@@ -75,7 +82,10 @@ function isSameRefusal(one: Outcome | undefined, other: Responded): boolean {
   return OF_SESSION.includes(one.status) || withoutIds(one.body.text) === withoutIds(other.body.text);
 }
 
-/** Gets new tokens from the recorded requests that gave the old ones. `before`: the members that come first. */
+/**
+ * Whether the request succeeds with fresh tokens, after the requests in `before`.
+ * It gets the tokens by resending the requests that issued the old ones.
+ */
 async function succeedsInOwnSession(
   route: JourneyRoute,
   before: readonly string[],
@@ -100,7 +110,10 @@ async function succeedsInOwnSession(
   return end.responses.at(-1)?.reading === "success";
 }
 
-/** What a response has in the cookie, the header, or the place of its body where the recorded one has the token. */
+/**
+ * Reads the new token from a response, in the cookie, header,
+ * or body position where the recorded response had the old one.
+ */
 function renewedIn({ headers, body }: Responded, recorded: Responded, token: string): string | undefined {
   const [cookie] = [...cookiesIn(recorded.headers)].find(([, value]) => value === token) ?? [];
   if (cookie !== undefined) return cookiesIn(headers).get(cookie);

@@ -14,11 +14,11 @@ import { nudged } from "./other-values.ts";
 const USERS_MAX = 2;
 
 export interface OfOtherUser extends FixedRequest {
-  /** The request whose credentials it has. */
+  /** The recorded request from which the credentials were copied. */
   readonly donor: JourneyRequest;
 }
 
-/** The same request and key, with the credentials of another request. */
+/** Copies the request with the credentials of other recorded requests. The payload and the idempotency key stay the same. */
 export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]): readonly OfOtherUser[] {
   const own = credentialsOf(one);
   const others = new Map(all.map((other) => [String(credentialsOf(other)), other]));
@@ -37,7 +37,7 @@ export function withCredentialsOf(user: JourneyRequest, request: HttpRequest): H
   return changed(request, { headers });
 }
 
-/** With the key that an earlier request to another URL or of another user has used. */
+/** Copies the request with idempotency keys that earlier requests used on another URL or for another user. */
 export function withUsedKeys(one: JourneyRequest, all: readonly JourneyRequest[]): readonly FixedRequest[] {
   const scopeOf = (other: JourneyRequest): string => `${other.request.path} ${credentialsOf(other)}`;
   return all
@@ -52,8 +52,8 @@ export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean
 }
 
 /**
- * Another operation with the same payload. A request without a key is one already. `number`: from 1. Unlike `freshKey`, it
- * keeps a short key short, because that may be a number or an id in a path.
+ * Copies the request with its nth new idempotency key, counted from 1. A request without a key is returned unchanged.
+ * Unlike `freshKey`, this keeps a short key short, because it may be a number or an id in a path.
  */
 export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
   if (one.key === undefined) return one;
@@ -62,14 +62,17 @@ export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
   return withKey(one, number === 1 ? NEW_KEY : `with new key ${number}`, key);
 }
 
-/** The other request, for the row that this one changes. Undefined: they change no two rows of one table that they name. */
+/**
+ * Rewrites `other` to act on the row that `one` changes.
+ * Undefined unless the two requests address different rows of one table.
+ */
 export function aimedAt(one: JourneyRequest, other: JourneyRequest): FixedRequest | undefined {
   const [ours, theirs] = [namedRows(one), namedRows(other)];
   for (const { place, id } of other.isSigned ? [] : theirs) {
     const own = ours.find((row) => row.place === place && row.id !== id);
     if (own === undefined) continue;
     const parts = other.request.path.split("/");
-    // A small number may also be an amount in the body.
+    // If the id is in the path, replace it only there, because a small id may equal an amount in the body.
     const request = parts.includes(id)
       ? changed(other.request, { path: parts.with(parts.lastIndexOf(id), own.id).join("/") })
       : withReplaced(other.request, id, own.id);
@@ -78,7 +81,7 @@ export function aimedAt(one: JourneyRequest, other: JourneyRequest): FixedReques
   return undefined;
 }
 
-/** The rows that a request changes, each with a value by which its path or a field names it. */
+/** Lists the rows that a request changes, each with the value in its path or body that identifies the row. */
 function namedRows({ request, before, settled }: JourneyRequest): readonly { place: string; id: string }[] {
   const values = new Set([...request.path.split(/[/?]/), ...fieldsOf(request).values()]);
   return changedRows(before, settled).flatMap(({ place, table, before: row = {} }) =>
@@ -98,7 +101,7 @@ export function copyOf(
   words: string,
   request: HttpRequest,
 ): FixedRequest {
-  // A changed secret differs from the recorded one only in its last character.
+  // Register the copy's secrets for redaction, because a modified secret reveals all but one character of the real one.
   keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
   return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key, idFields };
 }

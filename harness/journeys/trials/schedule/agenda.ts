@@ -1,29 +1,32 @@
-/** Which kind of trial has run on which route of a journey. All environments that test the journey share it. */
+/** Tracks which kinds of trials have run on which route. All parallel environments of a recorded test share one agenda. */
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 import { Findings } from "../../play/findings.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
 
 export class Agenda {
-  /** By route: the titles of the phases. */
+  /** The titles of the finished phases, by route name. */
   readonly #done = new Map<string, Set<string>>();
   readonly #findings = new Map<string, Findings>();
-  /** A phase may build on the ones before it, so only one environment works on a route at a time. */
+  /**
+   * The routes that are being tested right now.
+   * Only one environment tests a route at a time, because a phase may depend on earlier ones.
+   */
   readonly busy = new Set<string>();
 
   readonly keyChecks: KeyChecks;
-  /** Left out: all kinds of trials. */
+  /** The selection made by `--only` or `--except`. If it is undefined, all kinds of trials run. */
   readonly choice: ScenarioChoice | undefined;
 
-  /** Each route of the first recording has had its clean plays. */
+  /** Whether every route of the first recording has had its baseline runs. */
   isSurveyed = false;
-  /** The slow routes now get the rest of their first repeats and races. */
+  /** Whether the slow routes, which were postponed, may now finish their first retry and duplicate trials. */
   isCatchingUp = false;
-  /** The tier that the first environment has reached, from 0. */
+  /** The index in `TIERS` of the group of phases that the first environment is running. */
   tier = 0;
-  /** The routes that neither a restart nor a new recording has cured. */
+  /** The routes whose recorded request still does not work after a service restart and a new recording. */
   readonly unrecoverable = new Set<string>();
 
-  /** The routes whose trials or restarts take long. They wait until the others have had their races. */
+  /** The routes with slow trials or restarts. They are postponed so that the other routes get results first. */
   readonly slow = new Set<string>();
 
   constructor(keyChecks: KeyChecks, choice: ScenarioChoice | undefined) {
@@ -45,7 +48,10 @@ export class Agenda {
     return done;
   }
 
-  /** True: a route needs its phases again, because a failure that ended them was noise. */
+  /**
+   * Schedules a route's trials again if a failure that cut them short has turned out to be noise.
+   * Returns whether any route was rescheduled.
+   */
   reopen(): boolean {
     const routes = [...this.#findings].filter(([, findings]) => findings.dropExplained());
     for (const [route] of routes) this.doneOn(route).clear();

@@ -1,4 +1,4 @@
-/** A bug in the traces or notes of one route must not cost the trials of a whole run. */
+/** A fallback for internal errors, so that a bug in one route's traces or notes does not lose the results of the whole run. */
 import { bugText } from "../../../core/bug.ts";
 import { warn } from "../../../core/warning.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -6,7 +6,10 @@ import type { RouteRun } from "../../play/route-run.ts";
 
 const INCOMPLETE = "a bug in Idemproof left the record of a route incomplete";
 
-/** The full record, or else only the trials. Those can fail the route, but cannot let it pass. */
+/**
+ * Returns the route's full record, or only its trials if building the record throws.
+ * The reduced record can fail, but never pass.
+ */
 export function orBareRecord(run: RouteRun, fullRecord: () => RouteGroup): RouteGroup {
   try {
     return fullRecord();

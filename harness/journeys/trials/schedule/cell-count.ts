@@ -1,11 +1,11 @@
-/** How far a journey is, in cells of its scorecard. */
+/** Measures the progress of a run as the number of finished and remaining scorecard cells. */
 import { grouped } from "../../../core/grouped.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
 import type { CellCount } from "../../../runner/progress.ts";
 import { PHASES } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
-/** A cell is done when each request of its route has had all phases of its column. */
+/** Counts the scorecard cells. A cell is done when every kind of trial in its column has run on every request of its route. */
 export function cellCountOf({ listed, agenda }: JourneyRun): CellCount {
   const tested = listed.filter(({ run }) => run.facts.answer !== "untested" && !agenda.unrecoverable.has(run.name));
   const rows = [...grouped(tested, ({ request }) => request.route).values()];

@@ -5,9 +5,9 @@ import { TestFailure } from "../../record/record-test.ts";
 
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
-  /** By route, for each route that was seen. */
+  /** Maps each route seen so far to the name that earlier releases gave it. */
   readonly #formerNames = new Map<string, string>();
-  /** A route that any shard may test, by its journey. */
+  /** One fallback route for each journey, which a shard tests if no route was assigned to it. */
   readonly spares = new Map<string, string>();
 
   constructor(choice: RouteChoice = {}) {
@@ -23,7 +23,10 @@ export class ChosenRoutes {
     return isInShard(route, shard);
   }
 
-  /** Throws if a text of `--route` has named nothing. A shard knows the routes of the others only by their names. */
+  /**
+   * Throws if a `--route` value matches no tested route.
+   * With `--shard`, any recorded route counts, since another shard may test it.
+   */
   check(tested: readonly string[]): void {
     const { routes = [], shard } = this.#choice;
     const recorded = shard ? [...this.#formerNames.keys()] : tested;
@@ -38,7 +41,7 @@ export class ChosenRoutes {
       );
   }
 
-  /** A command of an earlier release may have the former name. */
+  /** Whether a `--route` value matches the route, by its current name or by its name in earlier releases. */
   #names(text: string, route: string): boolean {
     return [route, this.#formerNames.get(route) ?? route].some((name) => namesRoute(text, name));
   }

@@ -1,6 +1,7 @@
 /**
- * Trials cannot share a database, so a long journey gets further environments. Each makes its own recording, and takes
- * phases from the agenda of the first one. What it cannot do stays there, so it changes only the time of a run.
+ * Starts more copies of the service and its stores, because parallel trials cannot share a database. Each copy records
+ * the test itself, and takes work from a shared agenda. The first environment does whatever is left, so the copies
+ * affect only the speed.
  */
 import { availableParallelism } from "node:os";
 import { messageOf } from "../../../core/fail.ts";
@@ -16,18 +17,21 @@ import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { furtherRecordOf } from "./route-record.ts";
 
-/** With the first one. Each needs the memory of a whole service. */
+/** Limits the parallel environments, including the first, because each needs the memory of a whole service. */
 const ENVIRONMENTS_MAX = 3;
-/** A start and a recording take about as long as the trials of so many routes. */
+/**
+ * One environment is added for every this many routes,
+ * whose trials take about as long as starting it and recording the test.
+ */
 const ROUTES_FOR_EACH = 5;
-/** For each spare core. A start that needs more takes it from the trials of the first environment. */
+/** The CPU time for each spare core that starting more environments may use. More would slow down the running trials. */
 const START_CPU_MS_MAX = 40_000;
 const LOOK_EVERY_MS = 20;
 
 export class FurtherEnvironments {
   readonly #first: JourneyRun;
   readonly #isQuick: boolean;
-  /** The processor time that the replicas of the first environment have needed so far. */
+  /** Estimates the CPU time for starting an environment, from what the first one's replicas have used so far. */
   readonly #startCpuMs: number;
   readonly #runs: (Promise<unknown> | undefined)[] = [];
   readonly #starting = new Set<AbortController>();
@@ -41,10 +45,10 @@ export class FurtherEnvironments {
     this.#startCpuMs = Math.max(1, (cpuMs?.() ?? 0) * urls.length);
   }
 
-  /** Starts as many as so many routes are worth. */
+  /** Starts as many additional environments as this number of routes justifies. */
   growFor(routes: number): void {
     const { file, tools, target } = this.#first;
-    // They would share a port, a folder, or a store.
+    // Stay with one environment if the copies would share a port, a folder, or a store.
     if (file.port !== undefined || !tools.stage.running.folder?.copy || target.unrestored.length > 0) return;
     const spareCores = availableParallelism() - 1;
     const affordable = Math.min(spareCores, Math.floor((spareCores * START_CPU_MS_MAX) / this.#startCpuMs));
@@ -54,7 +58,8 @@ export class FurtherEnvironments {
       this.#starting.add(start);
       const signal = AbortSignal.any([tools.stage.signal, start.signal, this.#all.signal]);
       const run = tools.inAnotherEnvironment?.(signal, (own) => this.#help(own, () => this.#starting.delete(start)));
-      // The first environment does the rest, and reports a problem of the service if it meets it too.
+      // If an additional environment fails, only mention it.
+      // The first one takes over its work, and reports any real problem of the service.
       const tell = (error: unknown) =>
         signal.aborted ||
         tools.stage.trialWatch?.tell(
@@ -64,12 +69,15 @@ export class FurtherEnvironments {
     }
   }
 
-  /** What they have recorded so far. */
+  /** The route results that the additional environments have recorded so far. */
   get groups(): readonly RouteGroup[] {
     return [...this.#records.values()].flatMap((records) => records());
   }
 
-  /** `isDone`: no phase is left, so those that have started end by themselves. */
+  /**
+   * Stops the additional environments.
+   * If all work is done (`isDone`), only those still starting are aborted, and the rest end by themselves.
+   */
   async end(isDone: boolean): Promise<void> {
     for (const one of isDone ? this.#starting : [this.#all]) one.abort();
     await Promise.all(this.#runs);
@@ -93,7 +101,8 @@ export class FurtherEnvironments {
     this.#records.set(journey, records);
     const runner = new PhaseRunner(first, routes, this.#isQuick);
     for (const tier of TIERS.keys()) {
-      // It may be one tier ahead, so that it does not wait for the bursts and cures of the first environment.
+      // An additional environment may run one tier of phases ahead,
+      // so that it is not idle during work that only the first one can do.
       await until(() => first.agenda.tier >= tier - 1 || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
       tools.stage.signal.throwIfAborted();
       await runner.run(phasesUpTo(tier).filter((one) => !one.needsFirstEnvironment));

@@ -1,4 +1,4 @@
-/** One journey in one environment: its recording, its routes, and their trials. */
+/** Holds the state of one recorded test (a "journey") in one environment: its recording, its routes, and their trials. */
 
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
@@ -35,7 +35,7 @@ const LOOK_EVERY_MS = 20;
 type Choice = (request: JourneyRequest) => boolean;
 
 export class JourneyRun {
-  /** By name, in the order of the journey. */
+  /** The routes under test, keyed by name, in the order of the recording. */
   readonly routes = new Map<string, JourneyRoute>();
   readonly omitted = new Set<string>();
   readonly name: string;
@@ -45,14 +45,17 @@ export class JourneyRun {
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
   lostRoutes: readonly RouteGap[] = [];
-  /** Only for a suite. */
+  /** Tracks the routes of an in-process test suite that could not be tested. Undefined for other kinds of recordings. */
   gaps: SuiteGaps | undefined;
-  /** The recorded routes that seem to write, until their clean plays have ended. A run that ends before still lists them. */
+  /** The routes that seem to write, kept until the baselines are done so that an interrupted run can still list them. */
   #waiting: readonly JourneyRoute[] = [];
-  /** Of the first recording. */
+  /** Schedules the baseline runs of the first recording. */
   #survey: Survey | undefined;
   #start: Checkpoint | undefined;
-  /** From the first recording. */
+  /**
+   * The evidence about which tables are logs, caches, or idempotency-key tables.
+   * It is gathered once, from the first recording.
+   */
   #roles: JourneyRoles | undefined;
   #pauses: Pauses = "short";
   #adopted: RecordedTest | undefined;
@@ -65,20 +68,20 @@ export class JourneyRun {
     this.target = target;
   }
 
-  /** This recording takes the place of the first one. */
+  /** Reuses an existing recording, such as that of `init --run`, so that the test need not run again. */
   adopt({ start, recorded }: FirstRecording): void {
     this.#start = start;
     this.#adopted = recorded;
   }
 
-  /** Records the test, and makes the routes that are wanted. */
+  /** Records the test, and prepares a route for each writing request that `isWanted` accepts. */
   async record(isWanted: Choice): Promise<readonly JourneyRoute[]> {
     return this.#routesAmong(await this.#recordRequests(), isWanted);
   }
 
   /**
-   * The first recording of a run with trials. `onRecorded` gets the number of routes that seem to write. `onClean` gets
-   * each route right after its clean plays, with the routes before it.
+   * Records the test for the first time, and runs the baselines. `onRecorded` receives the number of routes that seem
+   * to write. `onClean` is called after each batch of baselines, with all routes that are ready so far.
    */
   async begin(
     isWanted: Choice,
@@ -96,7 +99,7 @@ export class JourneyRun {
       }),
     );
     this.#roles = await rolesIn(this.tools, this.target, all);
-    // Late work of those experiments must not land in the first clean play.
+    // Wait for background work from the experiments on table roles, so that it does not end up in the first baseline.
     await this.target.settle(latestWorkMs(this.target, all));
     const survey = new Survey(stretchesOf(this.target, all));
     this.#survey = survey;
@@ -124,12 +127,12 @@ export class JourneyRun {
     return contractOfJourney(this.tools.stage.target, this.file);
   }
 
-  /** For the history. */
+  /** All routes to write to the history, including those that still wait for their baseline. */
   get listed(): readonly JourneyRoute[] {
     return [...this.routes.values(), ...this.#waiting.filter(({ run }) => !this.routes.has(run.name))];
   }
 
-  /** Call it before the trials of new routes. */
+  /** Compares each route's retry behaviour with the snapshot file. Call this before running trials on new routes. */
   compareRepeats(): void {
     const whole = [...this.routes.values()].filter(({ request }) => !this.#survey?.hasOpenLine(request));
     compareWithSnapshot(whole, this.file, this.tools.stage.target.updatesSnapshots);
@@ -141,21 +144,22 @@ export class JourneyRun {
     for (const route of sorted) this.routes.set(route.run.name, route);
   }
 
-  /** The next recording waits longer for late work. False: that changes nothing. */
+  /** Makes the next recording wait longer for background work. Returns false if the pauses cannot be made longer. */
   slowDown(): boolean {
     if (this.#pauses !== "short") return false;
     this.#pauses = "long";
     return true;
   }
 
-  /** For a further environment. Resolves to the routes that behave here as they do in the first one. */
+  /** Records the test in an additional environment, and returns the routes that behave there as they do in `first`. */
   async follow(first: JourneyRun, isQuick: boolean): Promise<readonly JourneyRoute[]> {
     const { signal } = this.tools.stage;
     this.#pauses = first.#pauses;
     const all = await this.#recordRequests();
     const untilFirst = (isReady: () => boolean) => until(() => isReady() || signal.aborted, Infinity, LOOK_EVERY_MS);
     await untilFirst(() => first.#survey !== undefined);
-    // Only now, so that a slow start of this environment cannot hide a place from the first one.
+    // Share the list of noisy tables only after recording.
+    // Otherwise this environment's startup writes could get a table ignored everywhere.
     this.target.noise = first.target.noise;
     this.#roles = first.#roles;
     const isWanted: Choice = ({ name, shape }) => {
@@ -171,7 +175,7 @@ export class JourneyRun {
     return [...this.routes.values()].filter(({ run: { name, facts } }) => {
       const theirs = first.routes.get(name)?.run.facts;
       const isSame = !facts.notTested && facts.repeat?.effect === theirs?.repeat?.effect && !theirs?.notTested;
-      // The judge will read these trials with the facts of the first environment.
+      // Copy the route's facts from the first environment, because the judge will evaluate these trials against them.
       return isSame && Object.assign(facts, theirs);
     });
   }
@@ -206,7 +210,8 @@ export class JourneyRun {
     this.#roles ??= await rolesIn(this.tools, this.target, all);
     for (const writer of writers) {
       const { request } = writer;
-      // The search of a later stretch has come back to this request, and has seen more of its work.
+      // Keep the existing route if this request was already analysed while tracing a delayed write,
+      // since that saw more of its work.
       if (stretch.includes(request) && this.routes.get(request.name)?.request === request) continue;
       if (!stretch.includes(request)) this.agenda.doneOn(request.name).clear();
       routes.push(await this.routeOf(writer, all));
@@ -272,7 +277,7 @@ export class JourneyRun {
     const earlier = this.routes.get(request.name)?.run;
     if (earlier?.facts.repeat && problem !== undefined) return route;
     if (earlier?.facts.repeat) run.takeOver(earlier);
-    // Planted defects need a trial on this recording.
+    // Rerun the concurrent duplicates, because the self-check needs a trial from the new recording to plant its defects in.
     if (earlier) this.agenda.doneOn(request.name).delete("bursts");
     this.routes.set(request.name, route);
     if (problem === undefined) await learnRepeat(run);

@@ -1,4 +1,4 @@
-/** A route that was tested before, or that must count once, may not vanish from the scorecard without a word. */
+/** Reports the routes that got no trials although the snapshot lists them or the target file marks them `once`. */
 
 import { suggestion } from "../../../core/nearest-name.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
@@ -6,7 +6,10 @@ import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { plainRoute } from "../../../model/target/journeys.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 
-/** `playing`: the requests that get trials, or that an option leaves out. `isUpdated`: this run writes the snapshot. */
+/**
+ * Lists the expected routes that are missing from `playing`, the requests that get trials or that an option excludes.
+ * The snapshot is ignored if this run rewrites it (`isUpdated`).
+ */
 export function lostRoutesOf(
   { saved = {}, routes = {} }: JourneyFile,
   all: readonly JourneyRequest[],
@@ -19,7 +22,7 @@ export function lostRoutesOf(
   return [...promised, ...listed].flatMap((route) => {
     const isOfRoute = (one: JourneyRequest) => [one.route, one.formerRoute].map(plainRoute).includes(plainRoute(route));
     const [sent, isPromised] = [all.find(isOfRoute), promised.includes(route)];
-    // A page may write only now and then, as when it fills a cache.
+    // A GET that wrote nothing is not reported, because it may write only occasionally, as when it fills a cache.
     if (playing.some(isOfRoute) || (sent?.request.method === "GET" && !isPromised)) return [];
     const cause = sent
       ? `its request got ${sent.response.status} and wrote nothing that the run watches`

@@ -1,4 +1,7 @@
-/** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
+/**
+ * Runs the remaining kinds of trials ("phases") on the routes of one recording.
+ * Parallel environments may take some of the work.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { ControlLost } from "../../play/clean/control.ts";
@@ -11,12 +14,12 @@ import { isPhaseChosen, type ListedPhase } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
 
 const LOOK_EVERY_MS = 20;
-/** After this time in one phase, a route lets the others go first. */
+/** A route that spends longer than this in one phase is postponed, so that the other routes go first. */
 const TURN_MS = 15_000;
-/** A request whose session has ended is refused, or is sent to the sign-in page. */
+/** The statuses that suggest an ended session: a refusal, or a redirect to the sign-in page. */
 const SIGNED_OUT = [302, 303, 401, 403, 419];
 
-/** The journey in its first environment. */
+/** The state of the first environment, which all parallel environments share. */
 interface Shared {
   readonly agenda: Agenda;
   readonly routes: ReadonlyMap<string, JourneyRoute>;
@@ -29,7 +32,7 @@ export class PhaseRunner {
   readonly #isQuick: boolean;
   #restarts: "none" | "harmless" | "end-sessions" = "none";
 
-  /** The last route of a phase whose late writes have not been awaited yet. */
+  /** The last route whose trials may still cause delayed writes. Undefined once the runner has waited for them. */
   #unawaited: JourneyRoute | undefined;
 
   constructor(shared: Shared, routes: readonly JourneyRoute[], isQuick: boolean) {
@@ -39,7 +42,10 @@ export class PhaseRunner {
     this.#isQuick = isQuick;
   }
 
-  /** Resolves when each route has had these phases, or no longer plays clean here. */
+  /**
+   * Runs the phases on all routes.
+   * Resolves when each route has finished them, or its recorded request has stopped working.
+   */
   async run(phases: readonly ListedPhase[]): Promise<void> {
     const { busy, slow } = this.#agenda;
     let restarted: JourneyRoute | undefined;
@@ -49,7 +55,8 @@ export class PhaseRunner {
       const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
       if (open.length === 0 && !this.#agenda.reopen()) return;
       const free = open.filter(({ route }) => !busy.has(route.run.name));
-      // The memory of the service suits a route that has had a restart, until another route plays.
+      // Stay on the route for which the service was just restarted.
+      // Another route would change the in-memory state and force a new restart.
       const next =
         free.find(({ route }) => route === restarted) ?? free.find(({ route }) => !slow.has(route.run.name)) ?? free[0];
       if (next === undefined) await sleep(LOOK_EVERY_MS);
@@ -67,7 +74,7 @@ export class PhaseRunner {
   async #awaitLateWrites(): Promise<void> {
     const route = this.#unawaited;
     this.#unawaited = undefined;
-    // A restart before each play ends all timers.
+    // No delayed write can be pending if the service restarts before each trial, because a restart cancels its timers.
     if (route === undefined || route.run.facts.notTested || route.run.plays.restoring.restarts) return;
     route.run.plays.tools.stage.trialWatch?.tell("waiting for late writes", "late writes");
     await awaitLateWrites(route.run);
@@ -103,7 +110,10 @@ export class PhaseRunner {
     if (!run.facts.notTested) this.#agenda.doneOn(run.name).add(phase.title);
   }
 
-  /** A route that has had a restart would need another one after the others. */
+  /**
+   * Returns how long a route may run before it yields to the others.
+   * A route that needed a restart never yields, since it would need another one.
+   */
   #turnMsOf({ restarts }: ListedPhase, { run }: JourneyRoute): number {
     const isAlone = this.#routes.length === 1 && this.#agenda.isSurveyed;
     const keepsTurn = restarts || isAlone || run.plays.restartCount > 0;
@@ -117,7 +127,8 @@ export class PhaseRunner {
   async #playWithRestarts(phase: ListedPhase, route: JourneyRoute): Promise<void> {
     const { run } = route;
     if (this.#restarts === "none") {
-      // A token that has expired by now must not look like a session that a kill has ended.
+      // Check all recorded requests before the first kill,
+      // so that an expired token is not mistaken for a session lost in the restart.
       for (const one of this.#lacking(phase).filter((other) => this.#gets(phase, other)))
         await unlessControlIsLost(one, "last clean play", () => one.run.control());
       this.#restarts = "harmless";
@@ -127,7 +138,8 @@ export class PhaseRunner {
       await this.#play(phase, route);
       if (!run.facts.notTested || expiredTokenIn(route.request.request)) return;
     }
-    // A new recording would end in the same way, so the cell gets the reason and the route keeps its other cells.
+    // Restarts break this request, and would do so after a new recording too.
+    // Mark only this scorecard cell, and keep the route's other results.
     delete run.facts.notTested;
     this.#restarts = "end-sessions";
     const [{ status } = { status: 0 }] = run.plays.lastControl?.end.responses ?? [];
@@ -160,7 +172,8 @@ async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: (
     await work();
   } catch (error) {
     if (!(error instanceof ControlLost)) throw error;
-    // Each second play has had a control of its own.
+    // The recorded request no longer works, so discard the new trials.
+    // Keep the reruns that confirm a failure: the request was checked right before each.
     run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
     run.gaps.length = gapCount;
     run.facts.notTested = `during the ${title}, ${error.message}`;

@@ -1,20 +1,26 @@
-/** The state of a route that never played clean may be in the memory of the service. A restart on its checkpoint shows that. */
+/**
+ * Restarts the service for routes whose recorded request cannot be reproduced.
+ * The cause may be in-memory state, which restoring a checkpoint does not reset.
+ */
 import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { playWriter, type Writer } from "../../record/find-writers.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
-/** Yields each cured route right after its restart. A useless restart ends the tries for routes with a like problem. */
+/**
+ * Yields each route that works after a restart.
+ * If the first restart does not help, routes with the same symptom are skipped.
+ */
 export async function* recoveredByRestarts(journey: JourneyRun, routes: readonly JourneyRoute[]) {
-  /** By whether the clean plays were refused, or have only written something else. */
+  /** Whether a restart has helped, for each symptom: the request was refused (true), or its writes differed (false). */
   const hasHelped = new Map<boolean, boolean>();
-  // A refusal is more often cured by one restart.
+  // Try refused requests first, because a single restart is more likely to fix them.
   for (const route of routes.toSorted((one, other) => Number(other.isRefused) - Number(one.isRefused))) {
     const { isRefused, run, all } = route;
     const isOpen = run.facts.notTested !== undefined && run.facts.answer !== "untested" && !run.facts.repeat;
     const isIncurable = (isRefused && expiredTokenIn(route.request.request)) || hasHelped.get(isRefused) === false;
     if (!isOpen || isIncurable) continue;
-    // The restart for the route before it may have cured this one too.
+    // Try without a restart first, because the restart for the previous route may have fixed this one too.
     const again =
       hasHelped.get(isRefused) && (await playWriter(journey.tools, journey.target, route.request, {})).writer;
     const writer = again && again.problem === undefined ? again : await afterRestart(journey, route);
@@ -33,7 +39,7 @@ async function afterRestart({ tools, target }: JourneyRun, { request }: JourneyR
   tools.stage.trialWatch?.tell(`${request.name} does not play clean, so the service restarts`);
   await target.restore(request.before, { restarts: true });
   const { writer } = await playWriter(tools, target, request, {});
-  // If even a fresh process refuses it, more restarts do not help.
+  // If even a fresh process refuses the request, more restarts do not help.
   if (writer.problem === undefined || writer.isRefused) return writer;
   return (await playWriter(tools, target, request, { restarts: true })).writer;
 }

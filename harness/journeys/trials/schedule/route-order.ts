@@ -1,4 +1,7 @@
-/** Which routes go first: those with keys, amounts, and calls. Sign-ins go last. The order never changes what a run checks. */
+/**
+ * Orders the routes by risk: those with idempotency keys, amounts, and outgoing calls go first, and sign-ins last.
+ * The order never changes what a run checks.
+ */
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Stretch } from "../../record/find-writers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
@@ -7,7 +10,7 @@ import { isInstallerOrSignIn } from "../journey-route.ts";
 const AMOUNT = /amount|cents|price|total|balance|quantity|qty|stock|credit|points/i;
 const SIGN_IN = /log-?(in|out)|sign-?_?(in|up|out)|session|register|\/o?auth\b/i;
 
-/** The items of one route stay together, in their order. */
+/** Sorts items by the risk of their routes. Items of one route stay together, in their original order. */
 export function mostUrgentFirst<Item>(
   items: readonly Item[],
   stretchOf: (item: Item) => Stretch,

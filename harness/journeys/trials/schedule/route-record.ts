@@ -1,4 +1,4 @@
-/** What the history gets about one route of a journey. */
+/** Builds the record of one route that is written to the history file. */
 
 import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
@@ -16,7 +16,7 @@ import type { ListedPhase } from "../phases.ts";
 import { gapInWords, PHASES } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
-/** `isWhole`: the route was meant to get all phases. */
+/** Builds a route's record with its trials and coverage gaps. `isWhole` is false if the command runs only selected trials. */
 export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RouteGroup {
   const { run, all } = route;
   const key = journey.agenda.keyChecks.of(route);
@@ -73,15 +73,18 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   };
 }
 
-/** For a further environment. The first one says which phases the route lacks. */
+/**
+ * Builds a route's record in an additional environment.
+ * It omits the gaps for unfinished phases, which the first environment reports.
+ */
 export function furtherRecordOf(journey: JourneyRun, route: JourneyRoute): RouteGroup {
   const group = recordOf(journey, route);
   return { ...group, facts: { ...group.facts, gaps: route.run.gaps } };
 }
 
 /**
- * One for each phase that the route has not had. If only the end of the run is the cause, a column keeps what its completed
- * phases have earned. The last missing phase is undecided in any case, so such a route never passes.
+ * Returns a coverage gap for each phase that has not run on the route. If the run only ended early, a scorecard column
+ * keeps the result of its finished phases. The last missing phase is then always undecided, so the route cannot pass.
  */
 function unplayedGaps(
   { agenda }: JourneyRun,
@@ -121,7 +124,10 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
   };
 }
 
-/** The calls of the recording that a mock has refused. A trial that makes another such call asks in its own cell. */
+/**
+ * Describes the outgoing calls that a mock refused during the recording, each with the line to add to the target file.
+ * Calls refused during a trial are reported with that trial.
+ */
 function refusedCallsOf({ tools, target, routes }: JourneyRun, { request, all }: JourneyRoute): readonly string[] {
   const { running, secrets } = tools.stage;
   const { guesses } = target.noise;
@@ -133,7 +139,7 @@ function refusedCallsOf({ tools, target, routes }: JourneyRun, { request, all }:
     if (parameter !== undefined) return `the mock refused ${site}: add \`${routeLine({ ...call, parameter })}\``;
     const makesIt = ({ before, after }: JourneyRequest): boolean =>
       guessesBetween(before, after).some((one) => redacted(siteOf(one), secrets) === site);
-    // A request whose only effect was refused has no row, so all routes stand for it.
+    // A request whose only effect was the refused call has no scorecard row, so report that call on every route.
     const hasRow = ({ route }: JourneyRequest): boolean =>
       [...routes.values()].some((one) => one.request.route === route);
     const isOwn = all.some((one) => makesIt(one) && (one.route === request.route || !hasRow(one)));

@@ -1,4 +1,4 @@
-/** Compares what the repeats of a journey do with its snapshot, and leaves the result in the facts of each route. */
+/** Compares what a retry does on each route with the saved snapshot, and marks the routes that have changed. */
 import { grouped } from "../../../core/grouped.ts";
 import { repeatOf } from "../../../model/run/route-facts.ts";
 import {
@@ -10,10 +10,13 @@ import {
 } from "../../../model/target/journeys.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 
-/** `isUpdated`: this run will write the snapshot. */
+/**
+ * Marks the routes whose retry behaviour is less safe than in the snapshot, or is missing there.
+ * `isUpdated` means that this run rewrites the snapshot.
+ */
 export function compareWithSnapshot(routes: Iterable<JourneyRoute>, { saved }: JourneyFile, isUpdated = false): void {
   if (saved === undefined) return;
-  // One former name may stand for several routes. Its line then has the repeats of all of them, in their order.
+  // An older snapshot may list several of today's routes under one name. That entry then holds their results in order.
   const lineOf = ({ request: { route, formerRoute } }: JourneyRoute): string =>
     plainRoute(saved[plainRoute(route)] || !saved[plainRoute(formerRoute)] ? route : formerRoute);
   const unanswered = [...routes].filter(({ run }) => run.facts.answer === undefined);

@@ -1,15 +1,15 @@
-/** The order of the first clean plays of a recording. A route can have trials as soon as its own have ended. */
+/** Schedules the first baseline runs of a recording. A route's trials can start as soon as its own baseline is done. */
 import type { Stretch } from "../../record/find-writers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { mostUrgentFirst } from "./route-order.ts";
 
 export class Survey {
-  /** The most urgent first. */
+  /** The recording, split into groups of consecutive requests. The groups with the riskiest routes come first. */
   readonly stretches: readonly Stretch[];
   readonly #writing: Stretch;
   readonly #open: Set<Stretch>;
 
-  /** `stretches`: in the order of the journey. */
+  /** `stretches` are groups of consecutive requests, in the order of the recording. */
   constructor(stretches: readonly Stretch[]) {
     const all = stretches.flat();
     this.stretches = mostUrgentFirst(stretches, (one) => one, all);
@@ -17,17 +17,23 @@ export class Survey {
     this.#open = new Set(this.stretches);
   }
 
-  /** Its clean plays are still to come. */
+  /** Whether the request with this name still waits for its baseline run. */
   isOpen(name: string): boolean {
     return [...this.#open].some((stretch) => stretch.some((one) => one.name === name));
   }
 
-  /** A snapshot has one line for all requests of a route, so it can only be compared with all of them. */
+  /**
+   * Whether any request to the same route still waits for its baseline.
+   * They share one snapshot entry, so they must be compared together.
+   */
   hasOpenLine(request: JourneyRequest): boolean {
     return this.#writing.some((one) => sharesLine(one, request) && this.isOpen(one.name));
   }
 
-  /** Plays the stretch, and those that its trials need. A quick run tests a job on the first route that starts it. */
+  /**
+   * Runs the baselines of a group of requests, and of the requests that its trials depend on: the first one that starts
+   * the same background job, and those that share its snapshot entry.
+   */
   async play(stretch: Stretch, hasSnapshot: boolean, playClean: (one: Stretch) => Promise<unknown>): Promise<void> {
     const writing = this.#writing;
     const needed = stretch

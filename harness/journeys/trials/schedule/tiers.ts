@@ -1,4 +1,7 @@
-/** Leads the routes of a journey through the tiers. A route that does not play clean is cured within its tier. */
+/**
+ * Runs the groups of phases ("tiers") in order.
+ * If a recorded request stops working, the service is restarted or the test is recorded again before the next tier.
+ */
 
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -8,13 +11,16 @@ import { PhaseRunner } from "./phase-runner.ts";
 import { recoveredByRestarts } from "./restart-recovery.ts";
 import { mostUrgentFirst } from "./route-order.ts";
 
-/** Limit for the new recordings of one tier. Each further one must have helped a route. */
+/**
+ * Limits how often the test is recorded again within one tier of phases.
+ * The attempts stop earlier if they bring no progress.
+ */
 const RECORDINGS_MAX = 5;
 
 export class Tiers {
   readonly #journey: JourneyRun;
   readonly #isQuick: boolean;
-  /** The routes of the last new recording. */
+  /** The routes for which the test was most recently recorded again. */
   #renewed: readonly JourneyRoute[] = [];
 
   constructor(journey: JourneyRun, isQuick: boolean) {
@@ -22,7 +28,7 @@ export class Tiers {
     this.#isQuick = isQuick;
   }
 
-  /** Gives these routes their repeat and their first races, if they lack them. */
+  /** Runs the first retry and duplicate trials on those of the routes that have not had them. */
   open(routes: readonly JourneyRoute[]): Promise<void> {
     return this.#play(routes, OPENING);
   }
@@ -36,10 +42,11 @@ export class Tiers {
       agenda.tier = tier;
       const isLast = tier === TIERS.length - 1;
       const renewed = this.#renewed.filter((one) => routes.get(one.run.name) === one);
-      // What has expired once will expire again, so those routes do not wait. But a kill may end the sessions of all.
+      // Test re-recorded routes first, before their tokens expire again.
+      // The last tier is an exception, because its kills may end every route's session.
       if (!isLast) for (const route of renewed) await this.#play([route]);
       const all = [...new Set([...renewed, ...this.#byUrgency])];
-      // A slow route that has failed has its verdict, so it waits for those that have none.
+      // A slow route that has already failed runs last, after the routes that have no verdict yet.
       const decided = all.filter(({ run }) => !isLast && agenda.slow.has(run.name) && run.findings.failureCount > 0);
       const open = all.filter((one) => !decided.includes(one));
       await this.#play(open.filter(({ run }) => !run.plays.restoring.restarts));
@@ -64,7 +71,10 @@ export class Tiers {
     return new PhaseRunner(journey, routes, this.#isQuick).run(phases);
   }
 
-  /** Each route has its trials while the memory of the service suits it. Those that restart anyway come last. */
+  /**
+   * Restarts the service for routes that do not work, and tests each one at once, before other requests change the
+   * in-memory state. Routes that need a restart for every trial come last.
+   */
   async #restartFor(routes: readonly JourneyRoute[]): Promise<void> {
     const restarting: JourneyRoute[] = [];
     for await (const recovered of recoveredByRestarts(this.#journey, routes))
@@ -73,7 +83,10 @@ export class Tiers {
     await this.#play(restarting);
   }
 
-  /** A token or a signature may have expired. Or late work has landed in the checkpoint of the next request. */
+  /**
+   * Records the test again for routes that still lack trials.
+   * A token may have expired, or a delayed write may have ended up in the wrong checkpoint.
+   */
   async #renew(): Promise<void> {
     const journey = this.#journey;
     const { agenda, target, tools } = journey;
@@ -94,7 +107,7 @@ export class Tiers {
     for (const name of this.#open) agenda.unrecoverable.add(name);
   }
 
-  /** The routes that lack trials of this tier. */
+  /** The names of the routes that have not finished the phases up to the current tier. */
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
     const lacksTrials = (name: string) => phasesUpTo(agenda.tier).some(({ title }) => !agenda.doneOn(name).has(title));
