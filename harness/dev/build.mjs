@@ -4,7 +4,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const STAMP = join("dist", ".stamp");
@@ -14,8 +14,12 @@ const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json", "node_mo
 const isForUser = process.env["_PACOTE_NO_PREPARE_"] !== undefined;
 
 const code = ["harness", "scenarios", "targets"].flatMap(filesIn).filter((path) => /\.([cm]?ts|tsx|mjs)$/.test(path));
+/** The hooks for Python, which the compiler does not copy. */
+const python = filesIn("harness").filter(
+  (path) => path.endsWith(".py") && !path.startsWith(join("harness", "dev", "/")),
+);
 // Read before the compiler runs, so that an edit during the build causes another build.
-const sources = digestOf([...SETTINGS.filter(existsSync), ...code]);
+const sources = digestOf([...SETTINGS.filter(existsSync), ...code, ...python]);
 const stamp = () => `${sources} ${digestOf(filesIn("dist"))}\n`;
 
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
@@ -25,6 +29,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
   });
   if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
   if (status !== 0) process.exit(1);
+  for (const path of python) cpSync(path, join("dist", path));
   chmodSync("dist/harness/cli/main.js", 0o755);
   writeFileSync(STAMP, stamp());
 }

@@ -5,7 +5,7 @@ import { ORMS } from "./orms.ts";
 import { SQLITE } from "./sqlite.ts";
 
 /** The end of a `sitecustomize.py` that has `PATCHES`, `SETTINGS`, and `HERE`. */
-export const PATCH_ON_IMPORT = `
+const PATCH_ON_IMPORT = `
 
 class PatchOnImport:
     @staticmethod

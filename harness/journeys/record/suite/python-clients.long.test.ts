@@ -9,7 +9,7 @@ import type { Report } from "../../../report/report.ts";
 
 const VENV = join(PROJECT, "node_modules", ".cache", "suite-venv");
 const PACKAGES =
-  "django==5.2.* djangorestframework==3.16.* flask==3.1.* flask-wtf==1.2.* fastapi==0.115.* httpx uvicorn psycopg[binary]";
+  "django==5.2.* djangorestframework==3.16.* flask==3.1.* flask-wtf==1.2.* fastapi==0.115.* httpx uvicorn psycopg[binary] pytest pytest-mock";
 
 /** Each application reads a balance and writes it back, without a lock. */
 const WALLET = `import os, psycopg
@@ -87,10 +87,12 @@ app.post("/admin/spend", dependencies=[fastapi.Depends(current_user)])(lambda: w
   "tests.py": `import wallet
 from app import app, current_user
 from fastapi.testclient import TestClient
-wallet.fill()
-assert TestClient(app).post("/wallets/main/spend").status_code == 200
-app.dependency_overrides[current_user] = lambda: "ann"
-assert TestClient(app).post("/admin/spend").status_code == 200`,
+def test_spend(mocker):
+    wallet.fill()
+    assert TestClient(app).post("/wallets/main/spend").status_code == 200
+    app.dependency_overrides[current_user] = lambda: "ann"
+    mocker.patch("wallet.fill")
+    assert TestClient(app).post("/admin/spend").status_code == 200`,
 };
 
 beforeAll(async () => {
@@ -157,8 +159,11 @@ test("Flask's requests get CSRF and the key of the service", async () => {
 }, 600_000);
 
 test("a route of FastAPI that needs an override is listed with it", async () => {
-  expect(await routesOf(FASTAPI, "-m uvicorn app:app --port ${port}", "tests.py")).toEqual({
+  const routes = await routesOf(FASTAPI, "-m uvicorn app:app --port ${port}", "-m pytest tests.py");
+  expect(routes).toEqual({
     "POST /wallets/:id/spend": "fail",
     "POST /admin/spend": expect.stringMatching(/^not tested: .*401.*overrides the dependency current_user/),
   });
+  // pytest-mock also patches the assertions of the mock library.
+  expect(routes["POST /admin/spend"]?.match(/mocks \w+\.\w+/g)).toEqual(["mocks wallet.fill"]);
 }, 600_000);

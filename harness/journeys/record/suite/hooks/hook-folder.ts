@@ -4,8 +4,8 @@ import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { orElse } from "../../../../core/or-else.ts";
 import { shellWord } from "../../../../core/shell-word.ts";
+import { copyPythonHook } from "../../../../environment/python/python-hook.ts";
 import type { HookMessage } from "./hook-message.ts";
-import { PYTHON_HOOK } from "./python-hook.ts";
 
 /** For a system whose file events come late. */
 const LOOK_EVERY_MS = 10;
@@ -23,7 +23,7 @@ export class HookFolder implements Disposable {
     const [hook, bin] = [join(path, "node-hook.cjs"), join(path, "bin")];
     for (const folder of [bin, join(path, "messages")]) await mkdir(folder, { recursive: true });
     await copyFile(join(import.meta.dirname, "node-hook.cjs"), hook);
-    await writeFile(join(path, "sitecustomize.py"), PYTHON_HOOK);
+    await copyPythonHook(join(import.meta.dirname, "idemproof_suite"), path);
     const preload = `export NODE_OPTIONS="$NODE_OPTIONS "${shellWord(`--require ${JSON.stringify(hook)}`)}`;
     // Many npm scripts set NODE_OPTIONS anew, so `node` itself adds the hook too.
     await writeFile(join(bin, "node"), `#!/bin/sh\n${preload}\nexec "$IDEMPROOF_NODE" "$@"\n`, { mode: 0o755 });

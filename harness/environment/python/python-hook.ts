@@ -1,0 +1,19 @@
+/** A Python hook is a package `idemproof_*` beside the code that uses it. `sitecustomize.py` loads it. */
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
+
+/**
+ * Each Python process that has `directory` in `PYTHONPATH` then loads the package at `source`. A directory takes one hook.
+ * Python gets a copy, so that it writes no `__pycache__` into the installed Idemproof.
+ */
+export async function copyPythonHook(source: string, directory: string): Promise<void> {
+  const copy = join(directory, basename(source));
+  await mkdir(copy, { recursive: true });
+  await copyText(join(import.meta.dirname, "sitecustomize.py"), directory);
+  for (const name of await readdir(source)) if (name.endsWith(".py")) await copyText(join(source, name), copy);
+}
+
+/** The copy does not inherit the mode of a read-only install. */
+async function copyText(file: string, folder: string): Promise<void> {
+  await writeFile(join(folder, basename(file)), await readFile(file));
+}

@@ -1,0 +1,20 @@
+"""Reports the requests of the test clients of Django, Flask, and Starlette. It runs on Python 3.5 and later."""
+
+from .django_client import patch_django
+from .flask_client import patch_werkzeug
+from .mocks import MOCK_LIBRARIES, patch_mock
+from .process import name_connections, patch_asyncpg
+from .starlette_app import patch_starlette
+
+PATCHES = {
+    "asyncpg.connection": patch_asyncpg,
+    "django.test.client": patch_django,
+    "starlette.applications": patch_starlette,
+    "werkzeug.test": patch_werkzeug,
+    **dict.fromkeys(MOCK_LIBRARIES, patch_mock),
+}
+
+
+def start() -> None:
+    """Prepare the process before the suite opens its first connection."""
+    name_connections()
