@@ -32,8 +32,8 @@ export function afterFinalFailure(group: RouteGroup, trial: RouteTrial): Compari
   const surplus = callsIn(trial.end.changes) - callsIn(clean.end.changes);
   if (form === "decline")
     return surplus < 0 && isDeclineHandled(whole) ? { ...whole, differences: movedByRetries(whole) } : undefined;
-  const isOwed = trial.end.isStrict && trial.end.deadJob?.isTold === false;
-  const isWrong = surplus > 0 || (surplus < 0 && isOwed);
+  const mustRunOnRetry = trial.end.isStrict && trial.end.deadJob?.isTold === false;
+  const isWrong = surplus > 0 || (surplus < 0 && mustRunOnRetry);
   return { ...whole, differences: whole.differences.filter(({ change }) => isWrong && change.place === place) };
 }
 

@@ -12,13 +12,13 @@ import { isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
 import { assessmentsOf } from "./route-tallies.ts";
 
-const CONTROLS = ["second", "missing"] as const;
+const PLANTED_DEFECTS = ["second", "missing"] as const;
 
 /** Whether the judge would fail the route if at least one of its writes were duplicated or missing. */
 export function isProved(group: RouteGroup): boolean {
   const [victim] = victimsIn(group);
   const fails = (write: StateDifference) =>
-    victim !== undefined && CONTROLS.some((defect) => reactionTo(group, victim, write, defect) === "fails");
+    victim !== undefined && PLANTED_DEFECTS.some((defect) => reactionTo(group, victim, write, defect) === "fails");
   return writesBySite(group).some(fails);
 }
 
@@ -35,7 +35,7 @@ export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDi
  * each with its reason.
  */
 export function notedDefects(group: RouteGroup, victim: RouteTrial, write: StateDifference): Place["excuses"] {
-  const entries = CONTROLS.flatMap((defect) => {
+  const entries = PLANTED_DEFECTS.flatMap((defect) => {
     const trial = planted(group, victim, write, defect);
     const noted = trial && assess(group, trial)?.differences.find(({ rule }) => rule === "older-snapshot");
     const isThere = noted?.difference.change.place === write.change.place;

@@ -13,7 +13,7 @@ import { compared } from "./violation.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** Matches the path inside a JSON column, so that `orders.data/total` is counted as `orders.data`. */
-const IN_DOCUMENT = /(\.\w+)\/\S*$/;
+const JSON_PATH = /(\.\w+)\/\S*$/;
 
 export const routeJudge: RouteJudge = {
   review: reviewTrial,
@@ -34,7 +34,7 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
   const ofLevel = assessment.differences.filter((one) => one.level === level);
   const worst = ofLevel.map(({ difference }) => difference);
   const sites = worst.map(
-    (one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one).replace(IN_DOCUMENT, "$1")}`,
+    (one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one).replace(JSON_PATH, "$1")}`,
   );
   return {
     level,
@@ -60,7 +60,7 @@ function hasOnlyExtraCalls({ response, clean }: Assessment, worst: readonly Stat
  * Doubtful writes do not count, because the retry trial asks the user about them.
  */
 function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
-  const assessment = besideOneRequest(group, twice);
+  const assessment = comparedWithOneRequest(group, twice);
   return (
     assessment !== undefined &&
     levelOf(assessment.response?.field ? { ...assessment, response: null } : assessment) === "failure"
@@ -73,7 +73,7 @@ function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
  */
 function hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean {
   const { holdsKey = [] } = group.facts.evidence ?? {};
-  return (besideOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
+  return (comparedWithOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
     const isRecord = holdsKey.includes(change.place) || isOfEachTry(group, change.place);
     const mayBeEffect = !isRecord || isOnlyPlace(group, change.place);
     return level === "failure" || (level === "question" && mayBeEffect);
@@ -88,7 +88,7 @@ function recordsOf(group: RouteGroup): readonly string[] {
   return [...places].filter((place) => effects.every(({ change }) => change.place !== place));
 }
 
-function besideOneRequest(group: RouteGroup, play: RouteTrial): Assessment | undefined {
+function comparedWithOneRequest(group: RouteGroup, play: RouteTrial): Assessment | undefined {
   const clean = cleanOf(group, [group.name]);
   return clean && weighed(compared(group, play, clean, true));
 }

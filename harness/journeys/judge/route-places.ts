@@ -12,7 +12,7 @@ import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
 import { notedDefects, planted, reactionTo, victimsIn, writesBySite } from "./route-defects.ts";
 import { choicesAt } from "./route-tallies.ts";
 
-const OF_ROLES: Readonly<Record<Role["kind"], string>> = {
+const REASON_BY_ROLE: Readonly<Record<Role["kind"], string>> = {
   keys: "it is a record of keys, which may differ while a repeat is safe",
   cache: "it is a cache, so a difference is a note",
   "request-log": "even a refused request writes it, so a difference is a note",
@@ -62,7 +62,7 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
 function excusesOf(group: RouteGroup, write: StateDifference, victim?: RouteTrial): Place["excuses"] {
   if (isListedIn(group.rules.ignore, write)) return allExcused("allowed by the file");
   const role = roleOf(group, write);
-  if (role && !isCounted(group, write)) return allExcused(OF_ROLES[role.kind]);
+  if (role && !isCounted(group, write)) return allExcused(REASON_BY_ROLE[role.kind]);
   if (isOfEachTry(group, write.change.place) && !promisesOnce(group) && !isCounted(group, write))
     return allExcused("a repeat that does no other work writes it too");
   if (group.facts.varying[siteOfDifference(write)]) return allExcused("each clean play writes another value");

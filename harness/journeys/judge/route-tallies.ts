@@ -36,7 +36,7 @@ export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial
     const { isSecondPlay, slowPoll, storedIn } = trial.end;
     const isConfirmed = isSecondPlay && !slowPoll && !storedIn;
     if (!isWrong(assessment) || isConfirmed) return [[trial, assessment] as const];
-    const asked = isSecondPlay ? undefined : askedInstead(group, trial, assessment);
+    const asked = isSecondPlay ? undefined : downgradedToQuestion(group, trial, assessment);
     return asked ? [[trial, asked] as const] : [];
   });
 }
@@ -50,13 +50,13 @@ export function routeTallies(group: RouteGroup): readonly (readonly [string, rea
  * Downgrades a finding in an old history to a question,
  * if that release tolerated it and so never confirmed it with a rerun.
  */
-function askedInstead(group: RouteGroup, trial: RouteTrial, assessment: Assessment): Assessment | undefined {
+function downgradedToQuestion(group: RouteGroup, trial: RouteTrial, assessment: Assessment): Assessment | undefined {
   const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
   if (group.facts.evidence !== undefined || wasPlayedAgain) return undefined;
-  const weighty = assessment.differences.filter(({ level }) => level !== "note");
-  if (assessment.response?.level === "failure" || !weighty.every(({ rule }) => FORMER_NOTES.includes(rule)))
+  const serious = assessment.differences.filter(({ level }) => level !== "note");
+  if (assessment.response?.level === "failure" || !serious.every(({ rule }) => FORMER_NOTES.includes(rule)))
     return undefined;
-  return { ...assessment, differences: weighty.map((one) => ({ ...one, level: "question" })) };
+  return { ...assessment, differences: serious.map((one) => ({ ...one, level: "question" })) };
 }
 
 export function routeLineOf({ facts: { journey, route } }: RouteGroup, answer: RouteAnswer): string {
@@ -94,8 +94,8 @@ export function choicesAt(group: RouteGroup, difference: StateDifference): Quest
 
 function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): readonly Tally[] {
   const { response, differences } = assessment;
-  const weighty = differences.filter(({ level }) => level !== "note");
-  const bySite = grouped(weighty, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
+  const serious = differences.filter(({ level }) => level !== "note");
+  const bySite = grouped(serious, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
   const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, assessment, first));
   const work = response?.level === "failure" ? response.work : "equal";
   const asked = response?.level === "question" ? [replayTally(group, trial, response.field ?? "")] : [];

@@ -40,7 +40,7 @@ interface Evidence extends TrialResult {
 
 export function cellsOf(group: RouteGroup): ScoreCell[] {
   const [obstacle] = group.obstacles;
-  const isBlind = victimsIn(group).length > 0 && !isProved(group);
+  const missesPlantedDefects = victimsIn(group).length > 0 && !isProved(group);
   return SITUATION_IDS.map((situation) => {
     const own = evidenceOf(group).filter((one) => one.situation === situation);
     const state = CELL_STATES.find((worst) => own.some((one) => one.state === worst)) ?? "undecided";
@@ -48,7 +48,7 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
     const reason = state === "pass" ? reasons.join("; ") : reasons[0];
     const cell = { situation, state, ...(reason && { reason }), trials: own.flatMap(({ trial }) => trial ?? []) };
     if (state === "pass" && obstacle) return { ...cell, state: "undecided", reason: obstacle };
-    return state === "pass" && isBlind ? { ...cell, state: "limit", reason: NOT_PROVED } : cell;
+    return state === "pass" && missesPlantedDefects ? { ...cell, state: "limit", reason: NOT_PROVED } : cell;
   });
 }
 

@@ -47,20 +47,20 @@ function resultOf(
   if (counted.has(trial)) return ofLevel(group, assessment);
   if (trial.end.isSecondPlay) return { state: "undecided", reason: awaitedRecovery(trial) };
   if (trial.end.isExplained) return undefined;
-  const seconds = [...assessmentsOf(group)].filter(([{ end }]) => end.isSecondPlay);
-  const own = seconds.filter(([{ words, story }]) => words === trial.words && story === trial.story);
+  const secondPlays = [...assessmentsOf(group)].filter(([{ end }]) => end.isSecondPlay);
+  const own = secondPlays.filter(([{ words, story }]) => words === trial.words && story === trial.story);
   if (own.some(([{ end }, again]) => isWrong(again) || end.healedBy)) return undefined;
   const seen = `after ${trial.words}, ${findingInWords(assessment)}`;
   const hasSurplus = assessment.differences.some(({ level, difference }) => level !== "note" && isSurplus(difference));
   // The rerun waited longer and passed, so the writes that the first run lacked were probably only late.
   if (own.length > 0 && !hasSurplus) return undefined;
-  const alike = seconds.filter(
+  const alike = secondPlays.filter(
     ([, other]) => isWrong(other) && (trial.end.isUnconfirmed || overlap(assessment, other)),
   );
   const [twin] = alike.find(([, other]) => levelOf(other) === levelOf(assessment)) ?? alike[0] ?? [];
   if (twin !== undefined) return resultOf(group, twin, counted);
   if (own.length > 0) return doubt(group, `${seen}. That happened once, and further plays were right`);
-  if (seconds.some(([{ end }, other]) => end.healedBy && overlap(assessment, other))) return undefined;
+  if (secondPlays.some(([{ end }, other]) => end.healedBy && overlap(assessment, other))) return undefined;
   return doubt(group, `${seen}. No second play could confirm that`);
 }
 

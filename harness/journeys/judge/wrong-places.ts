@@ -13,7 +13,7 @@ export function wrongPlacesOf({ differences, response }: Assessment): string[] {
   const ofState = [...grouped(failing, ({ change }) => change.place)].map(([place, all]) =>
     wrongAt(place, all.some(isSurplus) ? "extra" : "missing"),
   );
-  // Omit "too many successes" if the state is wrong too, because that label depends on timing.
+  // Omit the label for too many successes if the state is wrong too, because their number depends on timing.
   const counts = response?.level === "failure" && (response.kind !== "extra-effect" || ofState.length === 0);
   return [...ofState.sort(), ...(counts ? [wrongAt(RESPONSE, response.kind)] : [])];
 }

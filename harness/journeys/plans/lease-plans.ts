@@ -6,6 +6,8 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
 import type { Handler, ObservedStep } from "./route-plans.ts";
 
+/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
+export const AFTER_LEASE_MS = 1_000;
 const POINTS_MAX = { quick: 3, whole: 12 };
 
 /**
@@ -21,6 +23,12 @@ export function leasePoints({ points: all }: Handler, isLate: boolean, isQuick: 
   // where it has passed its checks.
   const chosen = held.filter(({ at }, index) => index === 0 || at.kind === "write" || at.kind === "call");
   return chosen.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]);
+}
+
+/** Finds the writes with which a retry takes over an idempotency key: those that a first request does not make. */
+export function takeoverWrites(observed: readonly ObservedStep[], baseline: Handler): readonly ObservedStep[] {
+  const usual = baseline.points.map(({ at }) => at.statement?.name);
+  return observed.filter(({ at }) => at.kind === "write" && !at.isLate && !usual.includes(at.statement?.name));
 }
 
 export function leaseTrial(member: string, { at }: ObservedStep, pauseMs: number): TrialPlan {

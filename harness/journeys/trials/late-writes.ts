@@ -30,32 +30,32 @@ export async function awaitLateWrites(run: RouteRun): Promise<void> {
 export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
   const { strays } = run.plays.target;
   for (const observation of strays.observations.splice(0)) {
-    const witness = runs.find(({ name }) => name === observation.route) ?? run;
-    const fresh = observation.wrong.filter((one) => !strays.traced.has(one) && !witness.findings.hasFailedAt(one));
-    const isTraced = fresh.length > 0 && (await trace({ ...observation, wrong: fresh }, witness, runs));
+    const observer = runs.find(({ name }) => name === observation.route) ?? run;
+    const fresh = observation.wrong.filter((one) => !strays.traced.has(one) && !observer.findings.hasFailedAt(one));
+    const isTraced = fresh.length > 0 && (await trace({ ...observation, wrong: fresh }, observer, runs));
     for (const one of fresh) strays.traced.set(one, isTraced);
     if (observation.victim && observation.wrong.every((one) => strays.traced.get(one)))
-      witness.explain(observation.victim);
+      observer.explain(observation.victim);
   }
 }
 
 /** Bisects the suspected trials to find the cause of one delayed write. Returns false if no cause was found. */
-async function trace(observation: Observation, witness: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
+async function trace(observation: Observation, observer: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
   const { wrong, atMs, victim } = observation;
-  const { tools, target } = witness.plays;
+  const { tools, target } = observer.plays;
   const places = wrong.map(placeOfWrong).join(", ");
   tools.stage.trialWatch?.tell(`tracing a late write to ${places}`);
   const waitMsOf = ([oldest]: readonly EndedTrial[]) =>
     Math.min(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, WAIT_MS_MAX);
-  const shows = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>
-    (await wrongAfter(some, witness, waitMs)).some((one) => wrong.includes(one));
+  const reproduces = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>
+    (await wrongAfter(some, observer, waitMs)).some((one) => wrong.includes(one));
   let suspects = observation.suspects.flatMap((one) =>
     runs.flatMap((run) => (run.name === one.route ? { ...one, run } : [])),
   );
   const situation = suspects.map(({ run, plan }) => run.player.situationOf(plan)).at(-1) ?? "retry";
-  await witness.player.awaitTimers();
-  if (await shows([], waitMsOf(suspects))) {
-    witness.noteGap(
+  await observer.player.awaitTimers();
+  if (await reproduces([], waitMsOf(suspects))) {
+    observer.noteGap(
       situation,
       "partial",
       `${places} also changes seconds after a clean request, and that write got no trial`,
@@ -64,7 +64,7 @@ async function trace(observation: Observation, witness: RouteRun, runs: readonly
   }
   while (suspects.length > 1) {
     const middle = Math.floor(suspects.length / 2);
-    suspects = (await shows(suspects.slice(middle))) ? suspects.slice(middle) : suspects.slice(0, middle);
+    suspects = (await reproduces(suspects.slice(middle))) ? suspects.slice(middle) : suspects.slice(0, middle);
   }
   const [cause] = suspects;
   if (cause !== undefined) {
@@ -77,13 +77,13 @@ async function trace(observation: Observation, witness: RouteRun, runs: readonly
     );
     // The write is explained even if its trial passes: a correct service may retry late,
     // and so write into the next trial's state.
-    if ((played && isWrong(played.review)) || (await shows(suspects))) return true;
+    if ((played && isWrong(played.review)) || (await reproduces(suspects))) return true;
   }
   const isEffect = (one: string) =>
     isExtra(one) && !target.noise.mayBeOfTimer({ kind: "insert", place: placeOfWrong(one), cells: {} });
   // If the delayed write spoiled a trial (`victim`), the scorecard already shows that trial and needs no further entry.
   if (victim === undefined && wrong.some(isEffect))
-    witness.noteGap(
+    observer.noteGap(
       situation,
       "undecided",
       `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
@@ -92,8 +92,12 @@ async function trace(observation: Observation, witness: RouteRun, runs: readonly
 }
 
 /** Reruns the suspected trials without recording them, and returns the unexpected writes seen during or after them. */
-async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitMs: number): Promise<readonly string[]> {
-  const { strays } = witness.plays.target;
+async function wrongAfter(
+  suspects: readonly Suspect[],
+  observer: RouteRun,
+  waitMs: number,
+): Promise<readonly string[]> {
+  const { strays } = observer.plays.target;
   const wrong: string[] = [];
   strays.lastLook = undefined;
   strays.observations.length = 0;
@@ -103,7 +107,7 @@ async function wrongAfter(suspects: readonly Suspect[], witness: RouteRun, waitM
     strays.noteTrial({ route: run.name, plan, beganAtMs: played.play.base.atMs });
     if (index > 0) wrong.push(...run.player.wrongWritesOf(played.play));
   }
-  wrong.push(...(await wrongAfterWait(witness, waitMs)));
+  wrong.push(...(await wrongAfterWait(observer, waitMs)));
   return [...wrong, ...strays.observations.splice(0).flatMap((one) => one.wrong)];
 }
 

@@ -1,6 +1,13 @@
 /** Trials that pause a request or its background job until its lease or lock has expired. */
 
-import { lateFailureTrial, lateTakeoverTrial, leasePoints, leaseTrial } from "../plans/lease-plans.ts";
+import {
+  AFTER_LEASE_MS,
+  lateFailureTrial,
+  lateTakeoverTrial,
+  leasePoints,
+  leaseTrial,
+  takeoverWrites,
+} from "../plans/lease-plans.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
@@ -10,9 +17,8 @@ import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
 import { handlerOf, tryAll } from "./own-trials.ts";
 
-/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
-const AFTER_LEASE_MS = 1_000;
-const OF_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
+const LEASE_IN_QUEUE =
+  "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
 
 export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, triesJob }) => {
   const { name, plays, facts } = run;
@@ -20,28 +26,29 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
   if (pauseMs === 0)
     return run.noteGap("lease", "limit", "no lease expired while its owner was held, because pauseMs is 0");
   const handler = await handlerOf(run, name);
-  const ofRequest = leasePoints(handler, false, isQuick);
-  const ofJob = triesJob ? leasePoints(handler, true, isQuick) : [];
+  const requestPoints = leasePoints(handler, false, isQuick);
+  const jobPoints = triesJob ? leasePoints(handler, true, isQuick) : [];
   const { hasQueue } = plays.target.gate;
   const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
   const { keptMs = Infinity } = facts.keyLife?.forgotten ?? {};
   const pauses = [pauseMs, AGES_MS.lease, ...promised].filter((ms) => ms <= pauseMs).sort((one, other) => other - one);
   const inRetention = pauses.filter((ms) => ms <= keptMs || promised.includes(ms));
-  const safeMs = ofRequest.length > 0 ? await longestSafePause(run, inRetention) : undefined;
-  if (ofRequest.length > 0 && safeMs === undefined) run.noteGap("lease", "limit", forgottenSoon(Math.min(...pauses)));
-  if (ofJob.length > 0 && hasQueue) run.noteGap("lease", "partial", OF_QUEUE);
-  if (ofRequest.length + ofJob.length === 0) {
+  const safeMs = requestPoints.length > 0 ? await longestSafePause(run, inRetention) : undefined;
+  if (requestPoints.length > 0 && safeMs === undefined)
+    run.noteGap("lease", "limit", forgottenSoon(Math.min(...pauses)));
+  if (jobPoints.length > 0 && hasQueue) run.noteGap("lease", "partial", LEASE_IN_QUEUE);
+  if (requestPoints.length + jobPoints.length === 0) {
     if (!isObserved(handler)) run.noteGap("lease", "limit", UNOBSERVED);
     else if (leasePoints(handler, true, isQuick).length > 0) run.noteGap("lease", "limit", LEFT_BY_QUICK);
     else run.noteGap("lease", "impossible", "it commits no claim before its work");
   }
   const failing = plays.main.onceBy
-    ? ofRequest.filter(({ at }, index) => !isQuick || index === 0 || at.kind === "call")
+    ? requestPoints.filter(({ at }, index) => !isQuick || index === 0 || at.kind === "call")
     : [];
   const plans = [
-    ...(safeMs === undefined ? [] : ofRequest.map((point) => leaseTrial(name, point, safeMs))),
+    ...(safeMs === undefined ? [] : requestPoints.map((point) => leaseTrial(name, point, safeMs))),
     ...(safeMs === undefined ? [] : failing.map((point) => lateFailureTrial(name, point, safeMs))),
-    ...(hasQueue ? [] : ofJob.map((point) => leaseTrial(name, point, pauseMs))),
+    ...(hasQueue ? [] : jobPoints.map((point) => leaseTrial(name, point, pauseMs))),
   ];
   await tryAll(run, plans);
   if (safeMs !== undefined && failing[0] && !run.hasFailed("lease")) await tryLateTakeover(run, failing[0], safeMs);
@@ -53,10 +60,9 @@ export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, trie
  */
 async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: number): Promise<void> {
   const { name, plays } = run;
-  const usual = (await handlerOf(run, name)).points.map(({ at }) => at.statement?.name);
+  const baseline = await handlerOf(run, name);
   await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
-  const writes = plays.target.gate.observed.filter(({ at }) => at.kind === "write" && !at.isLate);
-  const takeover = writes.find(({ at }) => !usual.includes(at.statement?.name));
+  const [takeover] = takeoverWrites(plays.target.gate.observed, baseline);
   // The breakpoint is a guess, because the observed write may belong to the original request or to a background job.
   if (takeover) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
 }

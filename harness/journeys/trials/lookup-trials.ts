@@ -15,13 +15,13 @@ import { asOtherUsers } from "./requests/variants.ts";
 export const tryLookups: Phase = async (route) => {
   const { run } = route;
   const { calls = [] } = run.plays.tools.stage.running.dependencies?.log ?? {};
-  const isAsked = ({ place }: HandlerPoint): boolean =>
+  const hasLookups = ({ place }: HandlerPoint): boolean =>
     calls.some(({ dependency, result }) => result === "read" && dependency === routeAt(place).dependency);
-  for (const at of (await callsOf(route)).filter(isAsked)) {
+  for (const at of (await callsOf(route)).filter(hasLookups)) {
     const plans = await failedLookups(route, at);
     // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
     for (const plan of plans) await run.try(plan, { isGuess: run.plays.target.polls.size > 0 });
-    if (plans.length > 0) await tryAll(run, await ofOtherUser(route, at));
+    if (plans.length > 0) await tryAll(run, await otherUserPlans(route, at));
   }
 };
 
@@ -61,7 +61,7 @@ async function failedLookups({ run: { plays, name } }: JourneyRoute, at: Handler
  * Plans a trial in which a second user sends the same key, and the outgoing call fails.
  * The retry's lookup must not find the first user's object.
  */
-async function ofOtherUser(route: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
+async function otherUserPlans(route: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
   const { request, run, all } = route;
   if (request.key === undefined || isShared(route, "caller") || run.hasFailed("other-user")) return [];
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.

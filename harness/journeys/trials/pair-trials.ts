@@ -41,10 +41,10 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one),
   );
   const near = later
-    .filter((one) => closeness(request, one) > 0)
-    .sort((one, other) => closeness(request, other) - closeness(request, one));
+    .filter((one) => conflictScore(request, one) > 0)
+    .sort((one, other) => conflictScore(request, other) - conflictScore(request, one));
   for (const other of near.slice(0, most)) {
-    if (isAnnouncedBy(request, other)) await tryEarlyEvent(route, join(route, other), extent);
+    if (triggersWebhook(request, other)) await tryEarlyEvent(route, join(route, other), extent);
     else if ((await tryRace(route, other, extent)) && request.onceBy === "event") await tryLateEvent(route, other);
   }
   // Pick race partners from the whole recording, including the routes that `--route` and `--shard` exclude.
@@ -68,30 +68,35 @@ export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
 
 /**
  * Races the route's request with another one. Returns false if the other one cannot succeed from this checkpoint.
- * `isTwin` means that both run the same code, so only one needs to be paused.
+ * If both requests run the same code, only one of them needs to be paused.
  */
-async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Extent, isTwin = false): Promise<boolean> {
+async function tryRace(
+  route: JourneyRoute,
+  request: FixedRequest,
+  extent: Extent,
+  runsSameCode = false,
+): Promise<boolean> {
   const { run } = route;
   const { plays, name } = run;
   const other = join(route, request);
   const alone = await plays.of([other]);
   const works = alone.play.open.length === 0 && alone.trial.end.changes.length > 0;
   const ours = await handlerOf(run, name);
-  const afterEffect = afterFirstEffect(ofRequest(ours).points);
-  const mayEnableOther = !isTwin && (afterEffect.length > 0 || plays.main.onceBy === "event");
+  const afterEffect = afterFirstEffect(withoutJob(ours).points);
+  const mayEnableOther = !runsSameCode && (afterEffect.length > 0 || plays.main.onceBy === "event");
   if (!works && !mayEnableOther) return false;
   const both = await plays.of([name, other]);
   if (!works && both.play.open.length > 0) return false;
   const reversed = await plays.of([other, name]);
   if (works && reversed.play.open.length > 0 && (await isRefusedForSession(route, [name, other]))) return false;
   const theirs = { member: other, points: works ? alone.points : both.points };
-  const holds = heldTrials(ofRequest(ours), theirs, extent.isQuick).filter(
+  const holds = heldTrials(withoutJob(ours), theirs, extent.isQuick).filter(
     ({ steps: [step] }) => works || afterEffect.some(({ at }) => step?.do === "overtake" && step.at === at),
   );
   await tryHolds(run, holds, ours, extent);
-  if (works && !isTwin) await tryHolds(run, heldTrials(ofRequest(theirs), ours, extent.isQuick), theirs, extent);
+  if (works && !runsSameCode) await tryHolds(run, heldTrials(withoutJob(theirs), ours, extent.isQuick), theirs, extent);
   if (works) await tryHolds(run, twoJobTrials(ours, theirs, extent.isQuick), ours, extent);
-  if (works && !isTwin) await tryHolds(run, twoJobTrials(theirs, ours, extent.isQuick), theirs, extent);
+  if (works && !runsSameCode) await tryHolds(run, twoJobTrials(theirs, ours, extent.isQuick), theirs, extent);
   if (works && !ours.points.some(({ at }) => at.statement && at.kind === "write"))
     await tryAll(run, burstTrials(ours, other));
   return true;
@@ -127,7 +132,7 @@ async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promi
  * Whether the webhook `event` is about this request's outgoing call:
  * it contains an id that first appeared during the request.
  */
-function isAnnouncedBy(request: JourneyRequest, event: JourneyRequest): boolean {
+function triggersWebhook(request: JourneyRequest, event: JourneyRequest): boolean {
   if (event.onceBy !== "event" || !request.changes.some(({ kind }) => kind === "call")) return false;
   const isNew = (value: string) =>
     value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);
@@ -138,8 +143,8 @@ function isAnnouncedBy(request: JourneyRequest, event: JourneyRequest): boolean 
  * Scores how likely two requests are to conflict, from 0 to 4.
  * A webhook or a retry that wrote nothing in the recording still scores, because it may write if it arrives earlier.
  */
-function closeness(one: JourneyRequest, other: JourneyRequest): number {
-  if (isAnnouncedBy(one, other)) return 4;
+function conflictScore(one: JourneyRequest, other: JourneyRequest): number {
+  if (triggersWebhook(one, other)) return 4;
   if (other.changes.length === 0) return other.onceBy === "event" || other.route === one.route ? 2 : 0;
   if (sharesRow(one, other)) return 3;
   const isRead = (writer: JourneyRequest, reader: JourneyRequest) =>
@@ -162,6 +167,6 @@ function rowsOf(request: JourneyRequest): ReadonlySet<string> {
   return rows;
 }
 
-function ofRequest({ member, points }: Handler): Handler {
+function withoutJob({ member, points }: Handler): Handler {
   return { member, points: points.filter(({ at }) => !at.isLate) };
 }

@@ -5,6 +5,7 @@
  */
 
 import { trialOf } from "../../plan/trials/trial-steps.ts";
+import { takeoverWrites } from "../plans/lease-plans.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
 import { isSamePoint } from "../play/gate/point-names.ts";
@@ -36,17 +37,14 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
       if (play.open.length === 0 || play.isHanging) return;
     }
   });
-  const usual = (await handlerOf(run, name)).points.map((one) => one.at.statement?.name);
-  const own = observed.filter(
-    ({ at: one }) => one.kind === "write" && !one.isLate && !usual.includes(one.statement?.name),
-  );
+  const takeovers = takeoverWrites(observed, await handlerOf(run, name));
   const race = { do: "overtake", members: [name, name], ...aged } as const;
   // Try both timings, because a faulty takeover may respect a completed key and still steal one that is in progress.
-  const atTakeover = own.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]).flatMap((one) => [
+  const atTakeover = takeovers.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]).flatMap((one) => [
     { ...race, at: one.at },
     { ...race, at: one.at, untilPassed: true as const },
   ]);
-  const isTakeover = aged !== undefined || own.length > 0;
+  const isTakeover = aged !== undefined || takeovers.length > 0;
   const atEffect = isTakeover && observed.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
   // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
   const isGuess = aged !== undefined && plays.target.polls.size > 0;

@@ -23,8 +23,9 @@ export async function secondOperationPlans(route: JourneyRoute): Promise<readonl
   const once = await plays.of([name]);
   // An earlier request may have sent the same idempotency key to the provider.
   // Confirm that with a run that waits for background calls, which the first baseline may have missed.
-  const isSuspect = plays.trials.some(({ end }) => end.mismatchedCalls);
-  if (isSuspect && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls) return [planOf([name])];
+  const hasMismatchedCall = plays.trials.some(({ end }) => end.mismatchedCalls);
+  if (hasMismatchedCall && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls)
+    return [planOf([name])];
   if (hasOwnKey(route)) return newKeyPlans(route, once);
   const second = callsIn(once) > 0 && !request.isSigned ? withNewValues(request)[0]?.(1) : undefined;
   return second ? mismatchPlans(route, second) : [];
@@ -35,13 +36,13 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
   const { name, plays, judge } = run;
   const second = join(route, withNewKey(request, 1));
   const both = await plays.of([name, second]);
-  if (hasLostClaim(route, both)) return [planOf([name, second])];
+  if (failsToStoreNewKey(route, both)) return [planOf([name, second])];
   if (!judge.runsAgain(run.record(), both.trial)) return ignoredKeyPlans(route, both);
-  // This sequence retries only the second operation, because every trial already ends with a retry of the first.
+  // This sequence retries only the second operation, because the trial ends with a retry of the first anyway.
   const retries = sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] });
   // If the key sent to the provider is derived from the payload or the object, the provider merges distinct operations,
   // such as two equal refunds.
-  const isMerged = both.play.open.length === 0 && mergedIn(both) > 2 * mergedIn(once);
+  const isMerged = both.play.open.length === 0 && deduplicatedCallsIn(both) > 2 * deduplicatedCallsIn(once);
   const [other] = (await otherFieldsOf(route)).requests;
   return [
     ...(isMerged ? [planOf([name, second])] : []),
@@ -57,16 +58,13 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
  * whichever field changes.
  */
 async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
-  const { request, run } = route;
+  const { run } = route;
   const { name, plays } = run;
   if (run.hasFailed("other-payload")) return [];
   const { requests, untried } = await otherFieldsOf(route);
-  if (requests.length === 0 || untried.length > 0 || !endAlike(route, both, await plays.of([name, name]))) return [];
-  for (const other of requests) {
-    const withUsed = await plays.of([name, join(route, other)]);
-    const withNew = await plays.of([name, join(route, withNewKey({ ...request, ...other }, 1))]);
-    if (!endAlike(route, withNew, withUsed)) return [];
-  }
+  if (requests.length === 0 || untried.length > 0 || !haveSameResult(route, both, await plays.of([name, name])))
+    return [];
+  for (const other of requests) if (!(await treatsNewKeyAsUsed(route, other))) return [];
   return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];
 }
 
@@ -78,18 +76,25 @@ async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Pr
   const { name, plays } = route.run;
   const second = join(route, withNewKey({ ...route.request, ...other }, 1));
   const withNew = await plays.of([name, second]);
-  if (withNew.play.open.length === 0 || !endAlike(route, withNew, await plays.of([name, join(route, other)])))
-    return [];
+  if (withNew.play.open.length === 0 || !(await treatsNewKeyAsUsed(route, other))) return [];
   return (await plays.of([other.name, second])).play.open.length === 0 ? [planOf([name, second])] : [];
 }
 
+/** Whether `other`, sent after the recorded request, has the same result with a new idempotency key as with the used one. */
+async function treatsNewKeyAsUsed(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
+  const { name, plays } = route.run;
+  const withUsed = await plays.of([name, join(route, other)]);
+  const withNew = await plays.of([name, join(route, withNewKey({ ...route.request, ...other }, 1))]);
+  return haveSameResult(route, withNew, withUsed);
+}
+
 /** Whether the statement that stored the first idempotency key stores nothing for the second, and that request gets a 5xx. */
-function hasLostClaim({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
+function failsToStoreNewKey({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
   const { keyRecords = [] } = run.record().facts.evidence ?? {};
   const claim = points.find(({ at }) => at.kind === "write" && keyRecords.includes(at.place))?.at.statement?.name;
-  const isFruitless =
+  const storesNothing =
     claim !== undefined && points.some(({ at }) => at.kind === "read" && at.statement?.name === claim);
-  return isFruitless && (trial.end.responses[1]?.status ?? 0) >= 500;
+  return storesNothing && (trial.end.responses[1]?.status ?? 0) >= 500;
 }
 
 async function usesKeys(route: JourneyRoute): Promise<boolean> {
@@ -102,7 +107,7 @@ async function usesKeys(route: JourneyRoute): Promise<boolean> {
  * Whether two runs end with the same state and response.
  * Refusals must have the same text too, because one status may mean "key reused" or "already paid".
  */
-function endAlike({ run }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
+function haveSameResult({ run }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
   const responseOf = ({ play }: CleanPlay): string => {
     const last = play.outcomes.at(-1);
     return last?.kind === "responded" ? `${last.status} ${play.open.length > 0 ? withoutIds(last.body.text) : ""}` : "";
@@ -125,6 +130,6 @@ function callsIn({ points }: CleanPlay): number {
 }
 
 /** Counts the outgoing calls that had no effect at the provider, such as those that it deduplicated. */
-function mergedIn(one: CleanPlay): number {
+function deduplicatedCallsIn(one: CleanPlay): number {
   return callsIn(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
 }

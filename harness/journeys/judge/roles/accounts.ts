@@ -9,7 +9,7 @@ import { promisesOnce } from "./roles.ts";
 
 const INSTALLER = /^POST [^:]*\/(setup|install|installer|installation|bootstrap|first-run|initialize)(\.\w+)?\/?$/i;
 /** The statuses of an invalid session: unauthorized, forbidden, and an expired CSRF token. */
-const OF_SESSION = [401, 403, 419];
+const BAD_SESSION_STATUSES = [401, 403, 419];
 
 /** Whether the route is a setup page that creates the first account and does not run a second time. */
 export function isInstaller({ group }: Comparison): boolean {
@@ -22,7 +22,7 @@ export function isInstaller({ group }: Comparison): boolean {
  * Earlier releases sent a second sign-up with an outdated session, so its refusal in the baseline proves no limit.
  */
 export function hasCopiedSession({ group, trial, clean }: Comparison): boolean {
-  const isRefused = clean.end.responses.some(({ status }) => OF_SESSION.includes(status));
+  const isRefused = clean.end.responses.some(({ status }) => BAD_SESSION_STATUSES.includes(status));
   const isCopy = trial.kind === "interleaving" && new Set(trial.sent).size > 1;
   return group.facts.evidence === undefined && isCopy && isRefused && makesAccount(group);
 }

@@ -24,13 +24,13 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
   if (change.kind !== "call" || side !== "extra" || isListedIn(group.rules.count, difference)) return undefined;
   const { route } = routeAt(change.place);
   const hasAmount = amountOfCall(change) !== undefined || hasClearQuantity(group, difference);
-  const isSentOn = recipientOf(change) !== "";
+  const hasRecipient = recipientOf(change) !== "";
   // If the call is all that the request does, it must be the request's real effect.
-  const isBeside = writesOnce(group).some(({ place }) => place !== change.place);
-  if (isBeside && !isSentOn && CHECK.test(route)) return "the call may be a verification";
+  const hasOtherWrites = writesOnce(group).some(({ place }) => place !== change.place);
+  if (hasOtherWrites && !hasRecipient && CHECK.test(route)) return "the call may be a verification";
   if (MONEY.test(route)) return undefined;
   if (!isUsual(group, change) && (!hasAmount || NOTICE.test(route))) return "the call may only report an error";
-  if (!isBeside || isSentOn) return undefined;
+  if (!hasOtherWrites || hasRecipient) return undefined;
   if (NOTICE.test(route)) return "the call may only report to a log";
   // A webhook handler may send the whole event back for verification, so an amount in the call does not rule that out.
   const mayBeCheck = !hasAmount || group.facts.onceBy[group.name] === "event";

@@ -108,19 +108,19 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   const isOfPage =
     isKeyless && isPage && !changes.some(({ kind, was = {} }) => kind === "call" || Object.keys(was).some(isState));
   const isCount = isCountOfRequests(difference) || (change.expires && isOfEachTry(group, change.place));
-  const isPassing = (isOfPage || change.expires) && (!isOtherAmount(difference) || isCount);
+  const isTemporary = (isOfPage || change.expires) && (!isOtherAmount(difference) || isCount);
   const isOfEachRequest =
     [change.place, siteOfDifference(difference)].some((site) => ofEachRequest.includes(site)) &&
     senseOfTable(change.place) !== "effect";
-  if (!(isPassing || isOfEachRequest || isNamedAsRecord(change.place))) return false;
+  if (!(isTemporary || isOfEachRequest || isNamedAsRecord(change.place))) return false;
   const columns = column === undefined ? namedAmountsIn(change, varying) : [column];
   // A quantity column suggests a real effect.
   // Amounts inside JSON (paths with "/") do not, since they may be part of a stored response.
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
   // An expiring key is not always a cache: it may be a seat reservation, and the request's only effect.
-  const mayBeHold = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
-  const isGuarded = !isPassing && guardsRepeat(group);
-  const needsOtherWrite = !isKeyless || wasSafe || mayBeHold || isGuarded;
+  const mayBeReservation = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
+  const isGuarded = !isTemporary && guardsRepeat(group);
+  const needsOtherWrite = !isKeyless || wasSafe || mayBeReservation || isGuarded;
   return !needsOtherWrite || hasLastingWrite(group, change.place);
 }
 

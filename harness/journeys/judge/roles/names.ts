@@ -8,16 +8,16 @@ import { isNumeric, type StateChange, type StateDifference, type Varying } from 
 import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 
-const OF_ATTEMPTS =
+const RETRY_METADATA =
   /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|lease|(claim|claimed|locked|leased)_(at|by|until|token|id)|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;
-const OF_ORDER = /(^|_)(position|sort|order|ordering|lft|rght)$/;
-const OF_CODE = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|index|number|active|enabled)s?$|^(is|has)_/;
+const SORT_ORDER = /(^|_)(position|sort|order|ordering|lft|rght)$/;
+const ID_OR_ENUM = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|index|number|active|enabled)s?$|^(is|has)_/;
 const STATE = /status|state|outcome|result/;
 
 /** Whether the column's name suggests retry metadata or a sort order. A quantity such as `locked_balance` never does. */
 export function isBookkeeping(column: string): boolean {
   const name = snakeCased(column);
-  return !isNamedAsQuantity(name) && (OF_ATTEMPTS.test(name) || OF_ORDER.test(name));
+  return !isNamedAsQuantity(name) && (RETRY_METADATA.test(name) || SORT_ORDER.test(name));
 }
 
 export function isState(column: string): boolean {
@@ -26,7 +26,7 @@ export function isState(column: string): boolean {
 
 /** Whether the column's name suggests an id, an enum, or a flag, such as `user_id`, `level`, or `is_paid`. */
 export function isNamedAsCode(column: string): boolean {
-  return OF_CODE.test(snakeCased(column));
+  return ID_OR_ENUM.test(snakeCased(column));
 }
 
 export function isNamedAsQuantity(name: string): boolean {

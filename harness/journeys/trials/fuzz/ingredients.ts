@@ -4,6 +4,7 @@
  */
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { AFTER_LEASE_MS } from "../../plans/lease-plans.ts";
 import { errorTrials, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import type { RouteRun } from "../../play/route-run.ts";
@@ -15,8 +16,6 @@ import { siblingsOf } from "../requests/siblings.ts";
 
 /** How often one fuzzed sequence may skip time forward. The idempotency key must outlive all skips together. */
 export const AGEINGS_MAX = 2;
-/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
-const AFTER_LEASE_MS = 1_000;
 const PAYLOADS_MAX = 3;
 
 export interface Ingredients {
@@ -69,7 +68,7 @@ async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | unde
   for (const ms of ages) {
     const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
       await one.send([name], 0);
-      // Every trial ends by skipping one typical lease, so add that time too,
+      // A trial may end by skipping one typical lease, so add that time too,
       // unless the contract lets the key expire sooner.
       await one.ageTo(AGEINGS_MAX * ms + (one.retentionMs < AGES_MS.lease ? 0 : AGES_MS.lease), false);
       // Give the service's cleanup job time to delete the expired idempotency key.

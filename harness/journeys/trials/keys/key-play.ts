@@ -24,7 +24,7 @@ import { copyOf } from "../requests/variants.ts";
 import { freshKey, withFreshKey, withKey } from "./key-place.ts";
 
 /** A duplicate counts as blocked by the first request if it has no response after this time plus twice its usual latency. */
-const WAITS_MS = 250;
+const BLOCKED_AFTER_MS = 250;
 
 export interface KeyedRoute extends JourneyRoute {
   readonly key: string;
@@ -115,7 +115,7 @@ export class KeyPlay {
       });
       // Avoid an unhandled rejection. The promise is awaited below, which rethrows the error.
       second.catch(() => undefined);
-      hasWaited = !(await until(() => isDone, WAITS_MS + 2 * this.#route.request.tookMs));
+      hasWaited = !(await until(() => isDone, BLOCKED_AFTER_MS + 2 * this.#route.request.tookMs));
       return "go";
     };
     const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, onHit });

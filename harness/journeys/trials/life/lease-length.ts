@@ -5,7 +5,7 @@
 import { onceFor } from "../../../core/once-for.ts";
 import { spanText } from "../../../core/span-text.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
-import { leasePoints } from "../../plans/lease-plans.ts";
+import { AFTER_LEASE_MS, leasePoints } from "../../plans/lease-plans.ts";
 import { faultTrial, sequenceTrial } from "../../plans/route-plans.ts";
 import { Play } from "../../play/play.ts";
 import { POLL_MS_MAX, type RestorableTarget } from "../../play/service/restorable-target.ts";
@@ -16,9 +16,6 @@ import { handlerOf } from "../own-trials.ts";
 import { aged } from "./aged-key.ts";
 import { hasClientKey, noteCheck, promisesOf } from "./key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "./usual-times.ts";
-
-/** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
-const MARGIN_MS = 1_000;
 
 /** A background recovery job counts as finished after this much idle time. */
 const SWEEP_MS = 300;
@@ -44,7 +41,7 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   else noteCheck(route, "expired-lease", { got: await lengthInWords(route, abandoned) });
   const leaseMs = promisesOf(route)?.leaseMs;
   if (typeof leaseMs !== "number") return;
-  const patienceMs = leaseMs + MARGIN_MS;
+  const patienceMs = leaseMs + AFTER_LEASE_MS;
   if ((await retryAfter(route, abandoned, patienceMs, POLL_MS_MAX)).open.length === 0) return;
   const kill = faultTrial(run.name, { id: "kill", at, isAfter: false });
   await run.try({ ...kill, words: `${kill.words}, and a retry after a lease of ${spanText(leaseMs)}`, patienceMs });

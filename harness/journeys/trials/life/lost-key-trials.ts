@@ -13,9 +13,9 @@ import { hasClientKey } from "./key-life.ts";
  * The time for a restored checkpoint to reach the disk.
  * PostgreSQL flushes an asynchronous commit within three times `wal_writer_delay`.
  */
-const WRITTEN_MS = 700;
+const WAL_FLUSH_MS = 700;
 /** The time that PostgreSQL needs to notice that one of its processes was killed, and to stop the others. */
-const NOTICED_MS = 200;
+const CRASH_DETECTION_MS = 200;
 
 /**
  * Sends the retry to a replica that other trials skip because it behaves differently.
@@ -64,9 +64,9 @@ export async function afterCrash({ run: { plays, name }, request }: JourneyRoute
   const play = new Play(plays, sequenceTrial("clean", []), await target.restore(request.after));
   let recovered = play.base;
   await target.restart(async () => {
-    await sleep(WRITTEN_MS);
+    await sleep(WAL_FLUSH_MS);
     await tools.faults.around({ fault: "database-crash" }, play.trial.namesOf(play.memberOf(name)), () =>
-      sleep(NOTICED_MS),
+      sleep(CRASH_DETECTION_MS),
     );
     // Date the checkpoint before the crash, so that the time spent on recovery does not count toward the key's age.
     recovered = { ...(await target.checkpoint()), atMs: play.base.atMs };

@@ -70,7 +70,7 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
     sent: route.all.flatMap(({ request }) =>
       bodyFieldsOf(request).flatMap(({ name, value }) => (leafOf(name) === leafOf(field.name) ? [value] : [])),
     ),
-    stored: storedBeside(route, field),
+    stored: valuesInSameColumns(route, field),
     refusal,
     texts: route.run.plays.tools.stage.target.texts?.() ?? [],
   });
@@ -100,7 +100,7 @@ async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequ
  * Collects values from the columns that contain this field's value, such as other product ids.
  * Tables named like the field come first.
  */
-function storedBeside({ request }: JourneyRoute, { name, value }: BodyField): readonly string[] {
+function valuesInSameColumns({ request }: JourneyRoute, { name, value }: BodyField): readonly string[] {
   const [noun = ""] = leafOf(name).split("_");
   const tables = [...tablesIn(request.before)].sort(
     ([one], [other]) => Number(other.includes(noun)) - Number(one.includes(noun)),

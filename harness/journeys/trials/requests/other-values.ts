@@ -92,10 +92,10 @@ function listedWith(value: string, texts: readonly string[]): readonly string[] 
   const places = texts.flatMap((text) => [...text.matchAll(pattern)]).slice(0, PLACES_MAX);
   const ranked = places.flatMap(({ 0: own, index, input }) => {
     const from = Math.max(0, index - NEAR_CHARACTERS);
-    const form = formAt(input, index, own);
+    const form = punctuationAfter(input, index, own);
     return [...input.slice(from, index + NEAR_CHARACTERS).matchAll(/(?<![\w-])[a-z][\w-]*/gi)].flatMap((match) => {
       const [word, at] = [match[0], from + match.index];
-      if (at === index || formAt(input, at, word) !== form) return [];
+      if (at === index || punctuationAfter(input, at, word) !== form) return [];
       const between = at < index ? input.slice(at + word.length, index) : input.slice(index + own.length, at);
       const isInList = /^["'`\s]*([,|-]|or)["'`:\s]*$/.test(between);
       if (!isInList && form === "") return [];
@@ -110,7 +110,7 @@ function listedWith(value: string, texts: readonly string[]): readonly string[] 
 }
 
 /** Returns the closing quote and the colon that follow a word, if any. Items of one list have the same punctuation. */
-function formAt(text: string, at: number, word: string): string {
+function punctuationAfter(text: string, at: number, word: string): string {
   const [form = ""] = /^["'`]?:?/.exec(text.slice(at + word.length, at + word.length + 2)) ?? [];
   return /^["'`]/.test(form) && text[at - 1] !== form[0] ? "" : form;
 }

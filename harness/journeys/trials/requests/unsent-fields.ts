@@ -19,7 +19,7 @@ import { copyOf } from "./variants.ts";
 
 /** Limits the guessed fields, because each one costs a few restores and requests. */
 const FIELDS_MAX = 4;
-const OF_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
+const SET_BY_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
 const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
 
 /** Lists the optional fields that the request seems to omit, each with the default value that the service stored. */
@@ -33,7 +33,7 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
     rows.flatMap(({ after = {} }) => Object.entries(cellsOf(after))).map(([column, cell]) => [leafOf(column), cell]),
   );
   const fields = [...cells].flatMap(([column, cell]): BodyField | [] => {
-    if (OF_SERVICE.test(column) || isSecretOrCardField(column) || !DEFAULT.test(cell ?? "")) return [];
+    if (SET_BY_SERVICE.test(column) || isSecretOrCardField(column) || !DEFAULT.test(cell ?? "")) return [];
     const stem = column.replace(/^is_|e?d$|\W/g, "").replaceAll("_", "_?");
     const word = `(?:is_?)?${stem}e?d?`;
     const read = new RegExp(

@@ -17,7 +17,7 @@ import type { JourneyRoute } from "../journey-route.ts";
 /** The minimum length of a session token. A shorter cookie value is probably a setting. */
 const TOKEN_CHARACTERS_MIN = 8;
 /** These statuses mean a bad session, whatever their body says. */
-const OF_SESSION = [401, 419, 440];
+const BAD_SESSION_STATUSES = [401, 419, 440];
 /** How much of the text before a token is used to locate the new token in another response. */
 const CONTEXT_CHARACTERS = 16;
 
@@ -79,7 +79,7 @@ async function isLikeUnknownToken(
 
 function isSameRefusal(one: Outcome | undefined, other: Responded): boolean {
   if (one?.kind !== "responded" || one.status !== other.status || pageOf(one) !== pageOf(other)) return false;
-  return OF_SESSION.includes(one.status) || withoutIds(one.body.text) === withoutIds(other.body.text);
+  return BAD_SESSION_STATUSES.includes(one.status) || withoutIds(one.body.text) === withoutIds(other.body.text);
 }
 
 /**

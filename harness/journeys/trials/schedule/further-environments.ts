@@ -23,7 +23,7 @@ const ENVIRONMENTS_MAX = 3;
  * One environment is added for every this many routes,
  * whose trials take about as long as starting it and recording the test.
  */
-const ROUTES_FOR_EACH = 5;
+const ROUTES_PER_ENVIRONMENT = 5;
 /** The CPU time for each spare core that starting more environments may use. More would slow down the running trials. */
 const START_CPU_MS_MAX = 40_000;
 const LOOK_EVERY_MS = 20;
@@ -52,7 +52,7 @@ export class FurtherEnvironments {
     if (file.port !== undefined || !tools.stage.running.folder?.copy || target.unrestored.length > 0) return;
     const spareCores = availableParallelism() - 1;
     const affordable = Math.min(spareCores, Math.floor((spareCores * START_CPU_MS_MAX) / this.#startCpuMs));
-    const useful = Math.min(1 + Math.floor(routes / ROUTES_FOR_EACH), 1 + affordable, ENVIRONMENTS_MAX);
+    const useful = Math.min(1 + Math.floor(routes / ROUTES_PER_ENVIRONMENT), 1 + affordable, ENVIRONMENTS_MAX);
     while (this.#runs.length + 1 < (file.environments ?? useful)) {
       const start = new AbortController();
       this.#starting.add(start);

@@ -29,7 +29,7 @@ import { lostRoutesOf } from "./lost-routes.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 import { Survey } from "./survey.ts";
 
-const HEALERS_MAX = 4;
+const REPAIRING_REQUESTS_MAX = 4;
 const LOOK_EVERY_MS = 20;
 
 type Choice = (request: JourneyRequest) => boolean;
@@ -273,7 +273,7 @@ export class JourneyRun {
     plays.isInstallerOrSignIn = isInstallerOrSignIn(request, route.all);
     run.later = laterThan(route)
       .filter((one) => one.isScheduled || one.onceBy === "event")
-      .slice(0, HEALERS_MAX);
+      .slice(0, REPAIRING_REQUESTS_MAX);
     const earlier = this.routes.get(request.name)?.run;
     if (earlier?.facts.repeat && problem !== undefined) return route;
     if (earlier?.facts.repeat) run.takeOver(earlier);
