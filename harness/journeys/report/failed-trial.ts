@@ -1,4 +1,4 @@
-/** Reads from the record of a journey what a failed trial did, and what went wrong. */
+/** Extracts from the history what a failed trial did, and what went wrong. */
 
 import { extended } from "../../judge/extended.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
@@ -26,11 +26,11 @@ export interface FailedTrial {
   readonly trial: ConfirmedTrial;
   readonly violation: Violation;
   readonly keyUse: KeyUse | undefined;
-  /** The worst first. */
+  /** The differences from the baseline that fail the trial, the most harmful first. */
   readonly wrong: readonly StateDifference[];
   readonly route: FailedRoute;
   readonly trigger: Trigger;
-  /** With only the requests, the faults, and the trace of this trial. */
+  /** The history, reduced to the requests, faults, and trace of this trial. */
   readonly history: History;
 }
 
@@ -42,7 +42,7 @@ const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
   variation: "other-request",
 };
 
-/** Undefined: the violation is not that of a journey. */
+/** Finds the failed trial behind a violation. Undefined if the violation does not come from a recorded test. */
 export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
   const entry = hasRoutes(history) ? entryOf(history, violation) : undefined;
   if (entry === undefined || !isRouteGroup(entry.group) || violation.harm === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What the checks of its contract add to the row of a route. */
+/** Adds the results of the idempotency contract checks to a route's row in the report. */
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
@@ -72,7 +72,7 @@ function isBrokenOn(route: string, { verdict, history }: Finding): boolean {
   return history.attempts.some(({ attempt }) => attempt.endpoint === route && last.includes(attempt.id));
 }
 
-/** Each invariant once, with the first situation that breaks it. */
+/** Describes the violated invariants. Each is listed once, under the first scenario that violates it. */
 function brokenInWords(findings: readonly Finding[]): string {
   const firsts = [...grouped(findings, ({ invariant }) => invariant.id).values()].map(([first]) => first);
   return [...grouped(firsts, ({ history }) => situationOf(history))]

@@ -1,4 +1,4 @@
-/** What a failed trial of a journey has done to its users. Its rank and its headline both follow from this. */
+/** Classifies the harm that a failed trial would do to users. The harm determines the failure's rank and headline. */
 
 import { DAMAGES, type Damage } from "../../model/run/damage.ts";
 import type { KeyUse } from "../../model/run/key-use.ts";
@@ -15,9 +15,9 @@ export interface Outcome {
   readonly trial: ConfirmedTrial;
   readonly assessment: Assessment;
   readonly kind: ViolationKind;
-  /** Undefined: only the responses are wrong. */
+  /** The most harmful difference in the stored state. Undefined if only the responses are wrong. */
   readonly worst: StateDifference | undefined;
-  /** Another route of the trial. */
+  /** The other route that took part in the trial, if any. */
   readonly partner: string | undefined;
   readonly keyUse: KeyUse | undefined;
 }
@@ -34,7 +34,7 @@ export function damageOfTrial(outcome: Outcome): Damage {
   return DAMAGES.find((damage) => damages.includes(damage)) ?? "other";
 }
 
-/** All requests got a success, and no order of them gives that. */
+/** Whether all racing requests succeeded, although every sequential order refuses one of them. */
 export function hasTwoWinners({ trial, assessment }: Outcome): boolean {
   const isAccepted = trial.end.responses.every(({ reading }) => reading === "success");
   return assessment.response?.kind === "extra-effect" && !trial.fault && isAccepted;
@@ -49,7 +49,7 @@ export function hasSuccess({ trial }: Outcome): boolean {
   return trial.end.responses.some(({ reading }) => reading === "success");
 }
 
-/** The client has a success, and nothing of its request is stored. */
+/** Whether the client got a success, although an expected write is missing and its table is untouched. */
 function lacksItsWrite(outcome: Outcome): boolean {
   const { worst, assessment } = outcome;
   const isWritten = assessment.changes.some(({ place }) => place === worst?.change.place);

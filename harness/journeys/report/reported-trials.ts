@@ -1,4 +1,4 @@
-/** The trials of a route, as known failures name them. */
+/** Lists the trials of a route under the names that known-failures files use. */
 
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
@@ -15,12 +15,13 @@ export function reportedTrialsOf(group: RouteGroup): ReportedTrial[] {
   );
 }
 
-/** Undefined: the history is of an earlier release. */
+/** Returns the trial's stable name and what it got wrong. Undefined for old histories, which store no such name. */
 export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): ReportedTrial | undefined {
   const { identity } = trial.end;
   const wrong = wrongPlacesOf(assessment);
   if (identity === undefined || wrong.length === 0) return identity;
-  // Nothing orders the statements of a burst, so each write of its requests may be doubled or lost the next time.
+  // Uncontrolled concurrent requests interleave differently each time,
+  // so the same defect may hit any of their tables in the next run.
   const written = [...writesOnce(group), ...assessment.clean.end.changes].map(({ place }) => place);
   return {
     ...identity,

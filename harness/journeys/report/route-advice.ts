@@ -1,4 +1,4 @@
-/** The repair for a failed trial of a journey. Each rule needs its precondition in the recorded statements. */
+/** Picks the fix to suggest for a failed trial. A rule applies only if the trace shows its pattern. */
 
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
@@ -46,7 +46,7 @@ import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
 
 type Rule = (seen: Seen) => Repair | undefined;
 
-/** The first rule that applies decides. */
+/** The rules that suggest fixes, for each kind of trial. The first matching rule wins. */
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
   repeat: [
     limitBeforeKey,
@@ -82,10 +82,10 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   "other-request": [unscopedProviderKey, partialKey, usedKey, deletedKey],
 };
 
-/** After such a trial, one more repeat has done the harm. So the record of the key is at fault. */
+/** The rules for a trial that went wrong only in its final retry, which points to a lost or unsaved idempotency key. */
 const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, keyInRedis, keyAfterWork];
 
-/** For a sequence of `fuzz`. The other rules for a fault assume that only the first request has met one. */
+/** The rules for fuzzed sequences. The other fault rules assume that only the first request had a fault. */
 const OF_SEQUENCE: readonly Rule[] = [
   takeoverByOtherPayload,
   (seen) => (seen.violation.harm === "twice" ? expiredLease(seen) : undefined),
@@ -109,6 +109,7 @@ function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule
   const isSequence = isGenerated(plan) && plan.kind === "fault" && plan.steps.length > 1;
   const ofTrial = isSequence ? OF_SEQUENCE : RULES[route.disturbance];
   const rules = route.trial === words ? ofTrial : OF_FINAL_REPEAT.slice(0, fault ? undefined : 1);
-  // `keyLifeRepair` assumes that the plain errors of the route are right, which `fuzz` has not shown.
+  // Skip `keyLifeRepair` for fuzzed trials.
+  // It assumes that the route handles plain errors correctly, which the fuzzer has not checked.
   return [...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
 }

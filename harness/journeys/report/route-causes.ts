@@ -1,4 +1,4 @@
-/** The violations of a run of journeys, and their causes. All are listed, because `--known` tells them apart. */
+/** Groups the failed trials by root cause. Every violation is still listed, because `--known` matches each one separately. */
 
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
@@ -32,7 +32,10 @@ interface Listed extends FailedTrial {
   readonly repair: Repair | undefined;
 }
 
-/** A known failure and a new one never share a cause, so that the report shows the new one in full. */
+/**
+ * Lists the violations and their causes.
+ * Known and new failures are never merged, so that the report shows each new one in full.
+ */
 export function routeFailuresOf(
   { invariants, history }: Judgement,
   isKnown?: IsKnown,
@@ -54,7 +57,7 @@ export function routeFailuresOf(
     .sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route))
     .map(({ cause }) => cause);
   const shown = new Map(causes.map(({ violation, recipe }) => [violation, recipe]));
-  // A history that lacks the plan of a trial gives no recipe, so the violation itself has the trace.
+  // The trace normally belongs to the reproduction steps (`recipe`). If the history has none, attach it to the violation.
   const violations = all.map((one) =>
     shown.has(one.reported.id) && !shown.get(one.reported.id) ? traced(one) : one.reported,
   );
@@ -117,7 +120,10 @@ function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation[
   return { id, title, text, facts, code: "", ...(about?.source && { source: [...about.source] }) };
 }
 
-/** For joining: a trial with a repair comes first, then the most common trigger, then the fewest requests at once. */
+/**
+ * Orders failures for grouping: those with a suggested fix first, then by the most common trigger,
+ * then by the fewest concurrent requests.
+ */
 function rankOf({ reported, trigger, trial }: Listed): number {
   const [step] = trial.plan?.steps ?? [];
   const atOnce =
@@ -131,16 +137,20 @@ function rankOf({ reported, trigger, trial }: Listed): number {
   return (reported.advice ? 0 : 100) + 10 * TRIGGERS.indexOf(trigger) + atOnce;
 }
 
-/** One kind of trial has harmed one place, and no repair tells the two apart. */
+/**
+ * Whether two failures share a root cause: they blame the same source line, or similar trials harm the same table and
+ * suggest no different fixes.
+ */
 function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
-  // A key that users share and a payload that is not compared are two defects.
+  // Keep these two defects apart: an idempotency key with too wide a scope, and a payload that is not compared.
   if (lead.keyUse && other.keyUse && (lead.keyUse.by === "payload") !== (other.keyUse.by === "payload")) return false;
   if (haveOneLine(lead, other)) return true;
   if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
   const [place = ""] = theirs.places;
-  // A passed limit, an expired lease, or a lost record of a key must not hide behind the failure of a plain race.
+  // Do not merge an exceeded limit, an expired lease, or a lost idempotency key into an unrelated plain race,
+  // which would hide it.
   const isAlike = occasionOf(lead) === occasionOf(other);
   if (!isAlike && !(occasionOf(other) === "limit" && ours.places.includes(place))) return false;
   if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
@@ -160,7 +170,7 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
   );
 }
 
-/** One change of one line repairs both. */
+/** Whether both failures suggest the same fix at the same source line. */
 function haveOneLine({ repair: ours }: Listed, { repair: theirs }: Listed): boolean {
   if (ours === undefined || theirs === undefined || ours.id !== theirs.id) return false;
   return (["about", "sharedStep"] as const).some((step) => {
@@ -178,7 +188,10 @@ function occasionOf({ trial: { plan, end } }: Listed): "limit" | "lease" | "fina
   return end.hasExpired ? "lease" : end.beforeRepeat ? "final-repeat" : "plain";
 }
 
-/** Of the members that have the repair, the worst one leads, and then one with a line of code. */
+/**
+ * Moves a group's representative failure to the front: the most severe one with the group's fix,
+ * preferably with a known source line.
+ */
 function ledBy(members: readonly [Listed, ...Listed[]]): [Listed, ...Listed[]] {
   const costOf = ({ route, reported }: Listed): number =>
     2 * severityOf(route) + Number(reported.route?.source === undefined);
@@ -204,7 +217,7 @@ function causeOf(members: readonly [Listed, ...Listed[]], followers: readonly Li
   };
 }
 
-/** The trial is its own recipe, so this needs no further play. */
+/** Builds the steps to reproduce a failure from the trial's own plan, so nothing has to run again. */
 function recipeOf(lead: Listed): ReportedRecipe | undefined {
   const { group, trial } = lead;
   if (trial.plan === undefined) return undefined;

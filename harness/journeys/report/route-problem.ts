@@ -1,4 +1,7 @@
-/** The headline of a failed trial: what happened to a person, on which occasion, and the figures that show it. */
+/**
+ * Writes the headline of a failed trial: what happened to the user, in which situation,
+ * and the actual and expected figures.
+ */
 
 import { spanText } from "../../core/span-text.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
@@ -32,7 +35,7 @@ const OF_RESPONSES: Partial<Record<ViolationKind, string>> = {
   "server-error": "the user got a server error",
 };
 
-/** By the path of the call. */
+/** The headlines for a duplicated outgoing call, chosen by the call's URL path. */
 const OF_SECOND_CALLS = [
   [/refund|payout|transfer|withdraw|disburse/i, "money was paid out twice"],
   [/charge|payment|capture|debit/i, "the user was charged twice"],
@@ -79,7 +82,10 @@ function ofUsedKey({ group, trial, keyUse }: Outcome): string {
   }
 }
 
-/** A replay may wrap the first response, or shorten it. So the id of the result counts at any depth. */
+/**
+ * Whether the second response contains the first one's result id.
+ * The id may be at any depth, since a replay may wrap or shorten the response.
+ */
 function showsFirstResult({ end: { responses } }: ConfirmedTrial): boolean {
   const [first, second] = responses.map(({ ids }) => ids && Object.entries(ids));
   if (second === undefined || JSON.stringify(first) === JSON.stringify(second)) return true;
@@ -134,7 +140,10 @@ function ofRow(outcome: Outcome, { change, side }: StateDifference): string {
     : `an extra ${name} was made`;
 }
 
-/** Undefined: several requests may rightly take effect. */
+/**
+ * Returns the start of a headline, such as "the user asked once, and ".
+ * Undefined if several requests may rightly take effect.
+ */
 function askedOnce({ group: { name, facts }, assessment }: Outcome): string | undefined {
   if (assessment.clean.sent.length > 1) return undefined;
   if (facts.isScheduled) return "the work was due once, and ";
@@ -152,7 +161,10 @@ function isDoubled({ change, column, actual, expected, laterBy }: StateDifferenc
   return laterBy !== undefined || Math.abs((Number(actual) - was) / (Number(expected) - was) - 2) < 0.001;
 }
 
-/** The first effect lies before the checkpoint of the trial, or in another database. */
+/**
+ * Whether the trial tests a lost idempotency key.
+ * The first effect is then not among its changes: it came earlier, or is in another database.
+ */
 function isAfterLostKey({ trial: { end, plan } }: Outcome): boolean {
   return ["retention", "database-crash"].includes(end.identity?.family ?? "") || plan?.crossesReplicas === true;
 }
@@ -196,7 +208,10 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
   return new Set(sent).size > 1 ? "when two requests race" : "in a race with its duplicate";
 }
 
-/** Work after the response is a job only if a worker or a poll has found it. */
+/**
+ * Describes when a fault after the response happened.
+ * It says "in its job" unless the trace shows that no background worker was involved.
+ */
 function momentOf({ end, trace }: ConfirmedTrial): string {
   if (!end.isInJob) return "";
   const isOfJob = (trace?.steps ?? []).some((step) => {

@@ -1,4 +1,4 @@
-/** What the trace of a journey's trial points out. */
+/** Annotates the important steps in the trace of a failed trial. */
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
 import type { Case } from "../../report/trace/case.ts";
@@ -23,7 +23,7 @@ import {
 } from "../../report/trace/timeline.ts";
 import { outsideWrites } from "../../report/trace/transaction-notes.ts";
 
-/** The repair adds a note on the step to change. */
+/** Returns the annotations that show the harm in a trace. The suggested fix adds its own annotation on the step to change. */
 export function routeRemarks(failure: Case, route: FailedRoute): readonly Remark[] {
   const isLeft = route.disturbance === "fault" && failure.violation.harm !== "twice";
   const outside = outsideWrites(failure, (write) => isSql(write) && isAt(write, route.places));
@@ -60,7 +60,10 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   return [mark(last.step, (stepOf) => `written a second time: ${stepOf(first.step)} has the same values`)];
 }
 
-/** The write at one of these places, in a transaction that one request commits both before and after an error. */
+/**
+ * Finds a write to one of these tables in a transaction that a single request commits twice: before an error,
+ * and again after it.
+ */
 export function redoneAfterError(deeds: readonly Deed[], places: readonly string[]): Deed<TracedStatement> | undefined {
   const statements = deeds.filter(isStatement);
   const error = statements.find(({ step, makers }) => step.hasFailed && makers.length === 1);

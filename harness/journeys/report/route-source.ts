@@ -1,9 +1,12 @@
-/** The line of code that a failed trial names. */
+/** Finds the line in the service's source code to show for a failed trial. */
 import type { Source } from "../../core/source-line.ts";
 import { type Deed, isAt, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
-/** That of the step to change. A library may send that step, so the next likeliest step with a line stands in for it. */
+/**
+ * Returns the source line of the statement to fix.
+ * If it has none, as when a library sent it, the next most likely statement is used.
+ */
 export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
   const steps = [repair?.about, repair?.sharedStep, ...likelyDeeds(seen).map(({ step }) => step)];
   return steps.find((step) => step?.source)?.source;
@@ -11,7 +14,8 @@ export function routeSource(seen: Seen, repair: Repair | undefined): Source | un
 
 function likelyDeeds({ deeds, statements, effects, last, route, history, violation }: Seen): readonly Deed[] {
   const writesOf = (at: number) => deeds.filter((one) => isLasting(one) && one.makers[0] === history.attempts.at(at));
-  // The harm often shows far from its cause, such as in the job that sends a mail.
+  // Prefer the retry's own repeated writes, because the harm may appear far from its cause,
+  // such as in a job that sends mail.
   const places = route.disturbance === "repeat" ? writesOf(0).map(placeOf) : [];
   const repeated = writesOf(-1).filter(
     (one) => places.includes(placeOf(one)) && (isStatement(one) || isAt(one, route.places)),

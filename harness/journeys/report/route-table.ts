@@ -1,4 +1,4 @@
-/** The row of each route of a journey in the table of routes: its result, and the reason. */
+/** Builds the report's table of routes, with the result of each route and the reason for it. */
 
 import type { Judgement } from "../../judge/judge.ts";
 import type { RouteGap } from "../../model/run/route-facts.ts";
@@ -29,7 +29,7 @@ function lostRowOf({ route, reason }: RouteGap): ReportedRoute {
   return { route, result: "inconclusive", reason, operations: [route], obstacles: [`${route}: ${reason}`], cells };
 }
 
-/** A tick does not stand if the run's self-check has planted a defect that nothing noticed. */
+/** Returns the route's scorecard cells. Passes are withdrawn if the self-check planted a defect that the judge missed. */
 function checkedCells(group: RouteGroup, { proof = [], reasons }: Report): ScoreCell[] {
   const gap = proof.find((one) => one.operation === group.name && [one.second, one.missing].includes("passes"));
   if (gap === undefined) return cellsOf(group);
@@ -38,7 +38,7 @@ function checkedCells(group: RouteGroup, { proof = [], reasons }: Report): Score
   return cellsOf(group).map((cell) => (cell.state === "pass" ? { ...cell, state, reason } : cell));
 }
 
-/** A race of two routes is a trial of the earlier one, so the later one may have no race of its own. */
+/** Credits a race between two routes to the later route too, because the trial is stored only under the earlier one. */
 function asPartner(cell: ScoreCell, route: string, all: readonly RouteGroup[]): ScoreCell {
   if (cell.situation !== "races" || cell.state !== "impossible") return cell;
   const trials = all.flatMap((group) => racesWith(group, route));
@@ -48,7 +48,7 @@ function asPartner(cell: ScoreCell, route: string, all: readonly RouteGroup[]): 
     : { ...cell, state: "limit", reason: "its race with another route did not end right", trials };
 }
 
-/** If a race of two routes fails, the other route gets no tick for races either. */
+/** Withdraws a route's pass for races if it took part in the failed race of another route. */
 function besideRival(cell: ScoreCell, route: string, { invariants }: Report): ScoreCell {
   if (cell.situation !== "races" || cell.state === "fail" || cell.state === "undecided") return cell;
   const rival = invariants.flatMap(({ violations }) => violations).find((one) => one.route?.partners.includes(route));

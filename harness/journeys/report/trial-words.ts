@@ -1,4 +1,7 @@
-/** Tells a reader what a trial did. The words of its plan identify it in a history, so they cannot change. */
+/**
+ * Describes a trial for the report.
+ * The plan's own description cannot be reworded, because it identifies the trial in stored histories.
+ */
 
 import type { FaultForm } from "../../model/run/fault-form.ts";
 import { faultInWords, pointInWords } from "../../model/run/handler-words.ts";
@@ -18,7 +21,7 @@ export function triggerInWords({ group, trial, keyUse }: Outcome): string {
   const { route, evidence } = group.facts;
   if (keyUse?.by === "user") return `another user sends the same key to ${route}`;
   const [step, ...others] = trial.plan?.steps ?? [];
-  // A plan may add words of its own, such as those for two retries at once.
+  // Reword only the standard description of a fault, since a custom one may say more, such as "two retries at once".
   const ofFault = step?.do === "fail" && `${step.member} with ${faultInWords(step.fault)}`;
   if (step?.do === "fail" && others.length === 0 && trial.words === ofFault)
     return `${plainRequests(step.member)}: ${failureInWords(step.fault, evidence?.keyRecords ?? [])}`;

@@ -1,4 +1,4 @@
-/** Repairs for a call that takes effect twice. */
+/** Suggests fixes for an outgoing call that takes effect twice. */
 
 import { hasSameValues } from "../../../report/trace/keyless-remarks.ts";
 import { isAt, isCall, isLasting } from "../../../report/trace/timeline.ts";
@@ -26,7 +26,10 @@ export function unstableProviderKey({ deeds, wrong, group }: Seen): Repair | und
   };
 }
 
-/** The service leaves a duplicate to its provider, and all of its own rows are right. */
+/**
+ * Detects racing duplicates that call the provider with different idempotency keys,
+ * while the service's own rows are correct.
+ */
 export function racingProviderKeys(seen: Seen): Repair | undefined {
   const { group, wrong } = seen;
   const isOwn = group.name in group.facts.onceBy && new Set(seen.trial.sent).size === 1 && !seen.trial.end.isInJob;
@@ -46,7 +49,7 @@ export function unscopedProviderKey({ violation, deeds, group }: Seen): Repair |
   };
 }
 
-/** No key helps at a provider that ignores it. */
+/** Detects a call that is repeated without a status lookup, at a provider that ignores idempotency keys. */
 export function blindRetry({ deeds, wrong, group }: Seen): Repair | undefined {
   const place = wrong.find(({ change, side }) => change.kind === "call" && side === "extra")?.change.place ?? "";
   const { keylessCalls = {}, faultMay } = group.facts;
@@ -64,7 +67,7 @@ export function blindRetry({ deeds, wrong, group }: Seen): Repair | undefined {
   };
 }
 
-/** The trial has lost the reply to a call, and then failed the lookup of the retry. */
+/** Detects a retry that repeats a call after its status lookup has failed, although the first call's result is unknown. */
 export function ignoredLookupError({ trial, deeds, wrong }: Seen): Repair | undefined {
   const [, second] = trial.plan?.steps ?? [];
   const isRepeated = wrong.some(({ change, side }) => change.kind === "call" && side === "extra");

@@ -1,14 +1,14 @@
-/** Repairs for the record of a key whose work has not ended. */
+/** Suggests fixes for how a service treats the stored idempotency key of an unfinished request. */
 import { isAt, isLasting, isRemoval, isWrite, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 
-/** The error path writes its response to the record of the key, and each retry reads it. */
+/** Detects a 5xx response that is stored under the idempotency key, and replayed to every retry. */
 export function storedError({ first, last, deeds, history, trial }: Seen): Repair | undefined {
   const [failure, retry] = [history.attempts[0]?.outcome, history.attempts.at(-1)?.outcome];
   if (failure?.kind !== "responded" || retry?.kind !== "responded" || history.attempts.length < 2) return undefined;
   const isReplayed = failure.status >= 500 && retry.status === failure.status && retry.body.text === failure.body.text;
   const errorAt = history.faults[0]?.firedAt ?? first.find(({ step }) => step.hasFailed)?.step.at ?? Infinity;
-  // A key that is stored as a hash is not seen among the values, so the table ties the read to the write.
+  // Match the read to the write by table, because a hashed idempotency key cannot be recognized in the statement's values.
   const readOf = (write: Statement) =>
     last.findLast(({ step }) => !step.hasFailed && rowsOf(step) !== 0 && isAt(write, step.reads));
   const writes = first.filter((one) => one.step.at > errorAt && isLasting(one) && !isRemoval(one) && readOf(one));
@@ -31,11 +31,11 @@ export function storedError({ first, last, deeds, history, trial }: Seen): Repai
   };
 }
 
-/** A cleanup deletes a fresh claim while its request is still running. */
+/** Detects a cleanup job that deletes an idempotency key while its request is still running. */
 export function sweptClaim({ first, statements, history, trial }: Seen): Repair | undefined {
   const claim = first.find((one) => isLasting(one) && one.step.hasKey);
   if (claim === undefined) return undefined;
-  // After an ageing, the record may rightly count as old.
+  // Ignore deletions after the trial has skipped time, because the key may rightly have expired by then.
   const until = Math.min(history.attempts[0]?.completedAt ?? 0, trial.end.ageings?.[0]?.at ?? Infinity);
   const ofClaims = statements.filter(
     (one) => isWrite(one) && isAt(one, claim.step.writes) && one.step.at > claim.step.at,

@@ -1,4 +1,4 @@
-/** Repairs for events that come in another order. */
+/** Suggests fixes for webhooks that arrive out of order. */
 import { isAt, isLasting, isStatement, rowsOf } from "../../../report/trace/timeline.ts";
 import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 

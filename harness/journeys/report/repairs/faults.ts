@@ -1,14 +1,14 @@
-/** Repairs for work that a fault leaves undone or half done. */
+/** Suggests fixes for work that a fault leaves undone or half done. */
 
 import { isAt, isChange, isLasting, isRemoval, isSql, isWrite, note } from "../../../report/trace/timeline.ts";
 import { redoneAfterError } from "../route-remarks.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
-/** The client has its success before anything is stored that would bring the work back. */
+/** Detects a success response that is sent before the work, or a job for it, has been committed. */
 export function earlyAcknowledgement(seen: Seen): Repair | undefined {
   const { trial, violation, first, statements, history, route } = seen;
   const [request] = history.attempts;
-  // Only the trace shows that a statement of SQLite follows the response.
+  // For SQLite, only the timestamps in the trace show whether the failed statement ran after the response.
   const refusedAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? 0;
   const isLate = trial.end.isInJob || refusedAt > (request?.completedAt ?? Infinity);
   if (!isLate || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success") return undefined;
@@ -41,7 +41,7 @@ export function earlyAcknowledgement(seen: Seen): Repair | undefined {
   };
 }
 
-/** A worker removes its job, or marks it as done, before the work is stored. */
+/** Detects a worker that deletes its job, or marks it as done, before the job's work is committed. */
 export function jobEndedFirst({ trial, violation, statements, route }: Seen): Repair | undefined {
   const errorAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? Infinity;
   const taken = statements.find((one) => {
@@ -98,12 +98,12 @@ export function severalTransactions({ first, last, fitsTransaction, trial: { pla
     (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
   const errorAt = first.find((one) => one.step.hasFailed)?.step.at ?? Infinity;
   const kept = first.findLast((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
-  // A refused read stops the writes behind it too. The retry shows them.
+  // A failed read also prevents the writes after it. Find those among the statements that only the retry ran.
   const isSkipped = (one: Statement): boolean =>
     isLasting(one) && first.every(({ step }) => step.text !== one.step.text);
   const skipped = at.kind === "read" && id === "write-refused" ? last.find(isSkipped)?.step.writes[0] : undefined;
   const place = stopsWrite ? at.place : skipped;
-  // After a success, the error was swallowed, and a transaction alone would lose all of the work.
+  // If the client got a success, the service swallowed the error, and a single transaction alone would not fix that.
   if (place === undefined || kept === undefined || end.responses[0]?.reading === "success") return undefined;
   return {
     id: "commit-writes-together",
@@ -114,7 +114,7 @@ export function severalTransactions({ first, last, fitsTransaction, trial: { pla
   };
 }
 
-/** The service has several databases. One has its write, and the retry skips the write that has failed. */
+/** Detects a partial write across two databases: one has committed, and the retry skips the write that failed in the other. */
 export function secondDatabase({ first, last, history, violation, trial }: Seen): Repair | undefined {
   const refused = first.find(({ step }) => step.hasFailed);
   const lost = first.find((one) => one.step.transaction === refused?.step.transaction && isWrite(one) && isSql(one));

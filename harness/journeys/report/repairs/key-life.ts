@@ -1,4 +1,7 @@
-/** Repairs for the trials that have one likely cause, because the plain repeat and the plain error of their route are right. */
+/**
+ * Fixed advice for specialized trials, such as deadlocks or expired keys.
+ * If plain retries and errors pass, each has one likely cause.
+ */
 import type { FaultForm } from "../../../model/run/fault-form.ts";
 import { isAt, isCall } from "../../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./seen.ts";
@@ -68,7 +71,8 @@ function causeOf({ trial: { plan, fault, end }, violation }: Seen): keyof typeof
   if (plan?.patienceMs !== undefined) return violation.harm === "twice" ? undefined : "lease";
   if (end.identity?.family === "retention") return "retention";
   if (end.identity?.family === "database-crash") return "crash";
-  // Work that is done twice has the causes that it has after any error.
+  // A duplicate after a deadlock, a 429, or an outage has the same causes as after any error,
+  // so leave it to the general rules.
   const isUsual = violation.kind === "extra-effect" && fault?.form !== "disconnect" && fault?.form !== "decline";
   return isUsual || plan?.steps.length !== 1 ? undefined : fault?.form;
 }

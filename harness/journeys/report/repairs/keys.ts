@@ -1,4 +1,4 @@
-/** Repairs for how a service stores and finds its keys. */
+/** Suggests fixes for how a service stores and looks up its idempotency keys. */
 import { hasNewKey, hasSecondCredential } from "../../../model/run/key-use.ts";
 import {
   isChange,
@@ -41,7 +41,8 @@ export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
       text: `Store a hash of the whole payload with the key, ${keyUse.field} included. Respond with 422 if it differs.`,
       facts: [`Alone, another ${keyUse.field} has another effect. With a used key, it gets a success and has none.`],
     };
-  // A key that is stored as a hash is not seen among the values.
+  // A hashed idempotency key cannot be recognized in a statement's values,
+  // so fall back on the last statement that uses a table.
   const lookup = lookups.at(-1) ?? last.findLast((one) => tablesOf(one).length > 0);
   if (lookup === undefined) return undefined;
   const [id, title, scope] = SCOPES[keyUse.by];
@@ -66,7 +67,7 @@ export function keyOfCredential({ trial, last }: Seen): Repair | undefined {
   };
 }
 
-/** A request that is refused or fails deletes the record of work that is done. */
+/** Detects a refused or failed request that deletes the idempotency key of work that is already done. */
 export function deletedKey({ statements, effects, trial }: Seen): Repair | undefined {
   const [done, again] = [effects[0], effects.at(-1)];
   const hasFailed = ({ makers }: Statement): boolean =>
@@ -79,7 +80,8 @@ export function deletedKey({ statements, effects, trial }: Seen): Repair | undef
   const [retry] = again?.makers ?? [];
   if (!removal || !done || !retry) return undefined;
   if ([...done.makers, ...removal.makers].includes(retry)) return undefined;
-  // A key that is completed apart from its effect is still open after such an error. Only one transaction cures that.
+  // If the request commits its effect apart from its key, the right fix is a single transaction,
+  // which another rule suggests.
   const isCompleted = statements.some(
     ({ step }) => step.hasKey && done.step.type === "statement" && step.transaction === done.step.transaction,
   );
@@ -96,7 +98,10 @@ export function deletedKey({ statements, effects, trial }: Seen): Repair | undef
   };
 }
 
-/** No transaction can hold both, so a fault between them leaves one without the other. */
+/**
+ * Detects an idempotency key in Redis with an effect in SQL.
+ * They cannot commit together, so a fault can leave one without the other.
+ */
 export function keyInRedis({ statements, first, effects, wrong, violation }: Seen): Repair | undefined {
   const ofKey = statements.filter(({ step }) => step.hasKey);
   const isOfSql =
@@ -121,7 +126,7 @@ export function keyInRedis({ statements, first, effects, wrong, violation }: See
   );
 }
 
-/** The first request takes a lock that nothing gives back. */
+/** Detects a lock that the first request takes, and that is never released and never expires. */
 export function endlessLock({ first, last, violation, trial, group }: Seen): Repair | undefined {
   const isRefused = ["valid-request-refused", "refused-after-partial-effect", "refused-despite-effect"].includes(
     violation.kind,
@@ -136,7 +141,7 @@ export function endlessLock({ first, last, violation, trial, group }: Seen): Rep
         !first.some((one) => /^p?expire/.test(one.step.text) && isChange(one));
   const leftByFirst = first.filter((one) => isLasting(one) && !last.includes(one));
   const lock = leftByFirst.find((one) => isTaken(one) && isEndless(one));
-  // Only ageing shows that the lock does not expire.
+  // Only a trial that has skipped time can prove that the lock does not expire.
   if (!isRefused || lock === undefined || trial.end.agedMs === undefined) return undefined;
   return {
     id: "expire-claims",
@@ -179,7 +184,7 @@ export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }
       };
 }
 
-/** The effect is committed, and the key that should stop its repeat is not. */
+/** Detects an effect that is committed before its idempotency key, so that a fault between them lets the retry run again. */
 export function keyAfterWork({ first, last, effects, violation, fitsTransaction }: Seen): Repair | undefined {
   const done = first.find((one) => effects.includes(one));
   const storedKeys = last.filter((one) => one.step.hasKey && isSql(one) && isLasting(one));

@@ -1,11 +1,14 @@
-/** Repairs for two requests or jobs that overlap. */
+/** Suggests fixes for races between two requests or jobs. */
 import { isChange, isLasting, isLock, isSameActor, isSql, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 import { AGGREGATE, type StaleCheck, staleCheckIn } from "./stale-check.ts";
 
 const GUARD = "guard-the-write";
 
-/** The first request has paused for longer than its lease. */
+/**
+ * Detects missing fencing: a request pauses beyond its lease,
+ * and still does the work after another request has taken over.
+ */
 export function expiredLease({ trial, effects, statements }: Seen): Repair | undefined {
   const late = effects.at(-1);
   const early = late && effects.find((one) => !isSameActor(one, late));
@@ -23,7 +26,7 @@ export function expiredLease({ trial, effects, statements }: Seen): Repair | und
   };
 }
 
-/** Two retries have raced after an error, and one update that no first request makes has let both go on. */
+/** Detects two concurrent retries that both take over the same idempotency key after an error. */
 export function doubleTakeover({ trial, statements, first, violation }: Seen): Repair | undefined {
   if (trial.plan?.steps.length !== 2 || trial.plan.steps[1]?.do === "fail" || violation.harm !== "twice")
     return undefined;
@@ -41,7 +44,7 @@ export function doubleTakeover({ trial, statements, first, violation }: Seen): R
   };
 }
 
-/** A lock of a transaction protects nothing after that transaction. */
+/** Detects a lock, such as `for update`, whose transaction ends before the write that it should protect. */
 export function releasedLock({ statements, effects }: Seen): Repair | undefined {
   const isBare = (lock: Statement): boolean =>
     !statements.some((one) => one.step.transaction === lock.step.transaction && isChange(one));
@@ -63,7 +66,7 @@ export function releasedLock({ statements, effects }: Seen): Repair | undefined 
   return undefined;
 }
 
-/** One request uses two transactions, and the second one cannot see the first. */
+/** Detects a request that reads on a second connection, and so misses its own uncommitted write. */
 export function readBesideWrite({ statements, wrong }: Seen): Repair | undefined {
   if (wrong.some(({ side }) => side === "extra")) return undefined;
   for (const write of statements.filter((one) => isLasting(one) && one.makers.length === 1)) {
@@ -157,7 +160,7 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
       : `${how}, in the transaction that writes.`;
   const column = worst?.column ?? "";
   const isNumber = route.damage === "wrong-amount" && !column.includes("/");
-  // `for update` locks only the rows that it finds, and no aggregate can have it.
+  // `for update` cannot help if the read finds no row or is an aggregate, because it locks only the rows that it returns.
   const hasNoRow = rowsOf(read.step) === 0 || AGGREGATE.test(read.step.text);
   const isLostUpdate = !hasNoRow && kind === "overwrite" && violation.kind !== "extra-effect";
   if (isLostUpdate && (isNumber || route.partners.length > 0)) {
@@ -170,7 +173,7 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
     };
   }
   const parent = lock("Before this read, lock a row that both requests need, such as that of the owner");
-  // No unique index expresses a range.
+  // Suggest a unique index only for an equality check, because it cannot prevent overlapping ranges.
   if (kind === "absence" && !/ (<=?|>=?|&&|between|overlaps) /.test(read.step.text))
     return {
       title: "let a unique constraint refuse the second row",

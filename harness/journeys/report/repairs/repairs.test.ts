@@ -4,12 +4,12 @@ import { FAULT, row, set } from "../../../dev/testing/trial-sketch.ts";
 
 const INSERT = "insert into orders values ($1)";
 const [KEY, NONE, FAILS] = [{ hasKey: true }, { result: "SELECT 0" }, { hasFailed: true }] as const;
-/** The requests end after 20 ms. */
+/** A timestamp in microseconds that lies after the responses, which arrive at 20 ms in these fixtures. */
 const LATE = { at: 25_000 };
 const RACE = { rows: 2, trial: { kind: "interleaving" } } as const;
 const LOST = { rows: 0, trial: FAULT, end: { isInJob: true } } as const;
 
-/** The title of the repair, and the statement that `code` names. Each statement has a line of its own. */
+/** Returns the title of the suggested fix and the statement that it blames. Each statement gets a distinct source line. */
 function advised(route: Partial<RouteSketch>, ...given: StatementSketch[]): string {
   const texts = given.map(([, text]) => text);
   const statements = given.map(
@@ -23,7 +23,7 @@ function advised(route: Partial<RouteSketch>, ...given: StatementSketch[]): stri
   return `${failure?.advice?.title ?? "no repair"} @ ${texts[(failure?.route?.source?.[0]?.line ?? 0) - 1]}`;
 }
 
-/** Both requests read, and then both write. */
+/** Builds the trace of a race in which both requests read, and then both write. */
 function raced(reads: readonly (readonly [string, object?])[], writes: readonly string[]): StatementSketch[] {
   return [
     ...([0, 1] as const).flatMap((request) =>

@@ -1,4 +1,4 @@
-/** Repairs for a request that takes effect again when it comes a second time. */
+/** Suggests fixes for a request that takes effect again when it is retried. */
 
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../../model/run/trial-identity.ts";
 import {
@@ -16,7 +16,7 @@ import { amountIn } from "../../judge/roles/rank.ts";
 import { isInbox } from "../../judge/roles/roles.ts";
 import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
-/** The repeat finds the trace of the first request, and still writes. */
+/** Detects a retry that finds the row of the first request, and still changes the state. */
 export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): Repair | undefined {
   const isFound = ({ step }: Statement): boolean =>
     step.kind === "read" &&
@@ -36,9 +36,10 @@ export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): 
   };
 }
 
-/** The store has told the second request that it is late, and that request goes on. */
+/** Detects a duplicate that continues although its conditional write has changed no row. */
 export function ignoredGuard({ statements, effects, violation, group, route }: Seen): Repair | undefined {
-  // An insert that only makes sure that a row exists, such as that of a customer, guards nothing.
+  // Count only inserts that record the request or book an amount.
+  // An "insert if missing" of a customer is no duplicate check.
   const receipts = writesOnce(group)
     .filter((change) => change.kind === "insert" && !route.places.includes(change.place))
     .filter((change) => isInbox(group, change.place) || amountIn(group, { change, side: "extra" }) !== undefined)
@@ -63,7 +64,10 @@ export function ignoredGuard({ statements, effects, violation, group, route }: S
   };
 }
 
-/** A second replica does not know the key, and no statement looks for it. */
+/**
+ * Detects idempotency keys kept in process memory: only a retry on another replica runs again,
+ * and no statement uses the key.
+ */
 export function keysInMemory({ trial, last, effects }: Seen): Repair | undefined {
   if (!trial.end.needsTwoReplicas || last.some(({ step }) => step.hasKey)) return undefined;
   return {
@@ -98,7 +102,7 @@ export function unrecordedRequest({ group, trial, violation, first, last }: Seen
   );
 }
 
-/** Without a key, only the state of its object can tell a request that its work is done. */
+/** Suggests a fix for a repeated request without an idempotency key: check the object's status, or introduce a key. */
 export function unguardedRepeat({ group, first, last, effects, violation }: Seen): Repair | undefined {
   const isOfLast = (one: Deed): boolean => last.some((own) => isSameActor(own, one));
   const again = effects.find(isOfLast);

@@ -1,4 +1,4 @@
-/** What each rule for a repair gets, and what it gives. */
+/** The input and the output of the rules that suggest fixes. */
 import { shortStatement } from "../../../core/short-statement.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import type { TracedStatement, TracedStep } from "../../../model/run/trace.ts";
@@ -13,12 +13,12 @@ export type Statement = Deed<TracedStatement>;
 export interface Seen extends FailedTrial {
   readonly deeds: readonly Deed[];
   readonly statements: readonly Statement[];
-  /** The statements of the first request, and of the last one. */
+  /** `first` holds the statements of the trial's first request, and `last` those of its last request. */
   readonly first: readonly Statement[];
   readonly last: readonly Statement[];
-  /** The committed writes and the calls at the places that end wrong. */
+  /** The committed writes and the calls to the tables and endpoints whose final state is wrong. */
   readonly effects: readonly Deed[];
-  /** The request makes no call, and writes to one database. */
+  /** Whether one transaction could cover the whole request: it makes no outgoing call, and writes to one SQL database. */
   readonly fitsTransaction: boolean;
 }
 
@@ -27,11 +27,11 @@ export interface Repair {
   readonly title: string;
   readonly text: string;
   readonly facts: string[];
-  /** The step whose code must change. */
+  /** The traced statement or call whose code must change. */
   readonly about: TracedStep | undefined;
-  /** For the trace. */
+  /** Annotations that the report prints beside the steps of the trace. */
   readonly notes?: readonly Remark[];
-  /** The write that loses an update. Other routes that reach its line have the same defect. */
+  /** The write that causes a lost update. Other routes that run the same source line have the same defect. */
   readonly sharedStep?: TracedStep;
 }
 
@@ -66,7 +66,7 @@ export function tablesOf({ step }: Statement): readonly string[] {
   return [...step.reads, ...step.writes];
 }
 
-/** When others could see it. */
+/** Returns the time at which a step became visible to other connections, or Infinity if its transaction never ended. */
 export function committedAt({ step, end }: Deed): number {
   const isOpen = end === undefined && step.type === "statement" && step.staysOpen;
   return isOpen ? Infinity : ((end ?? step).endedAt ?? Infinity);

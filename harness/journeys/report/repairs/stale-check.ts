@@ -1,4 +1,4 @@
-/** Chooses, among the stale reads of a race, the one on which its request has decided. */
+/** Picks the stale read that caused a race: the check on which the request based its decision. */
 import { byRanks } from "../../../core/by-ranks.ts";
 import { lineText } from "../../../core/source-line.ts";
 import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
@@ -12,15 +12,22 @@ import type { Seen, Statement } from "./seen.ts";
 
 export interface StaleCheck extends StaleRead {
   /**
-   * `overwrite`: the request writes back what it has read. `absence`: it finds no row, and inserts one. `sum`: it
-   * counts or adds up rows. `state`: it checks one row. `other`: none of these is certain.
+   * How the request uses the stale read:
+   * - `overwrite`: it writes back a value that it has read.
+   * - `absence`: it finds no row, and inserts one.
+   * - `sum`: it counts or adds up rows.
+   * - `state`: it checks one row.
+   * - `other`: none of these is certain.
    */
   readonly kind: "overwrite" | "absence" | "sum" | "state" | "other";
-  /** The later write of the same request to that table. */
+  /** The same request's later write to the table that it has read. */
   readonly write: Statement | undefined;
 }
 
-/** A trace leaves out a long list of columns, and then only the subquery shows a count. */
+/**
+ * Matches SQL that aggregates rows.
+ * `from (select` counts too, because traces omit long column lists, which may hide the `count(`.
+ */
 export const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by\b/;
 
 export function staleCheckIn(seen: Seen): StaleCheck | undefined {
@@ -47,7 +54,8 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   const update = own.find((one) => !one.step.text.startsWith("insert") && isAt(one, missed.step.writes));
   const isSet = update !== undefined && !isIncrement(update) && Boolean(rowsOf(read.step) ?? 1);
   const [worst] = wrong;
-  // A lost update leaves too little. Too much shows that another check has let both requests pass.
+  // A lost update makes a value change too little.
+  // If it changed too much, the cause is another check that let both requests through.
   const isOverwritten =
     isSet &&
     worst?.side === "other" &&
@@ -56,7 +64,7 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   const isInserted = missed.step.text.startsWith("insert");
   const check = { ...stale, write: update ?? own[0] };
   if (isOverwritten) return { ...check, kind: "overwrite" };
-  // A service may also count the rows that it gets.
+  // In a race for a limit, a plain select may be a count too, because the service can count the rows in its own code.
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
   if (isInserted && isWrong("extra") && isCount) return { ...check, kind: "sum" };
   if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...check, kind: "absence" };
@@ -71,13 +79,14 @@ function likeliest(checks: readonly StaleCheck[]): StaleCheck | undefined {
 function costsOf({ kind, read: { step }, write }: StaleCheck): readonly number[] {
   const isElsewhere = Number(step.transaction !== write?.step.transaction);
   if (kind === "overwrite") {
-    // An earlier read may only check the owner. The value comes from the read nearest to the write, in the code and in time.
+    // Prefer the read closest to the write in call stack and time.
+    // It probably supplied the value, while earlier reads may only check ownership.
     const callers = write?.step.source?.map(lineText) ?? [];
     const shared = (step.source ?? []).filter((line) => callers.includes(lineText(line)));
     return [-shared.length, isElsewhere, -step.at];
   }
   if (kind !== "absence" && kind !== "sum") return [isElsewhere];
-  // A check is seldom sorted or joined.
+  // Rank sorted and joined queries lower, because an existence or limit check seldom needs either.
   const isList = kind === "sum" && !AGGREGATE.test(step.text);
   return [Number(isList), isElsewhere, Number(/\border by\b/.test(step.text)), Number(step.reads.length > 1)];
 }

@@ -1,9 +1,12 @@
-/** Repairs for takeovers that go wrong only in a sequence of `fuzz`. */
+/**
+ * Suggests fixes for defects in taking over an abandoned idempotency key,
+ * which only the fuzzer's multi-step sequences reveal.
+ */
 import { isAt, isLasting, isWrite, note } from "../../../report/trace/timeline.ts";
 import { hasSuccess } from "../../judge/right-ends.ts";
 import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 
-/** Another payload continues the work that the first request has begun. */
+/** Detects a request with a different payload that takes over the first request's unfinished idempotency key. */
 export function takeoverByOtherPayload(seen: Seen): Repair | undefined {
   const { requests = {} } = seen.group.facts;
   const takeover = takeoversIn(seen).find(({ makers }) =>
@@ -21,7 +24,7 @@ export function takeoverByOtherPayload(seen: Seen): Repair | undefined {
   );
 }
 
-/** A request has taken the key over and failed too. No later one can do the same. */
+/** Detects an idempotency key that stays locked forever when the retry that took it over fails too. */
 export function lastTakeover(seen: Seen): Repair | undefined {
   const { trial, last } = seen;
   const takeovers = takeoversIn(seen);
@@ -38,14 +41,17 @@ export function lastTakeover(seen: Seen): Repair | undefined {
   };
 }
 
-/** For each later request: its first write to the record of the key that the first request has not sent. */
+/**
+ * Finds the statement with which each retry takes over the idempotency key: its first write to the key's row that the
+ * original request did not make.
+ */
 function takeoversIn({ first, statements, history }: Seen): readonly Statement[] {
   const claim = first.find((one) => isLasting(one) && one.step.hasKey);
   const isOfKey = (one: Statement) => isLasting(one) && one.step.hasKey && isAt(one, claim?.step.writes ?? []);
   const isNew = (one: Statement): boolean => first.every(({ step }) => step.text !== one.step.text);
   return history.attempts.slice(1).flatMap((request) => {
     const own = statements.filter(({ makers }) => makers.length === 1 && makers[0] === request);
-    // What follows a write of the work is a completion or an error path.
+    // Look only before the first business write. Later writes to the key complete or release it.
     const workAt = own.find((one) => isWrite(one) && !isAt(one, claim?.step.writes ?? []))?.step.at ?? Infinity;
     return own.find((one) => isOfKey(one) && isNew(one) && one.step.at < workAt) ?? [];
   });
