@@ -96,7 +96,7 @@ stack_tests() {
     BUILD_NETWORK=host container_tests dist/harness/environment/compose
 }
 
-# The project does not depend on it: see docs/contributors/design.md.
+# The project does not depend on it: see harness/DESIGN.md.
 install_testcontainers() {
   npm install --prefix "$work/packages" --no-save --ignore-scripts --no-audit --no-fund testcontainers@11.14
 }

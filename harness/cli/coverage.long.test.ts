@@ -1,4 +1,4 @@
-/** Walks the table of docs/reference/coverage.md. A row or a column without a case here fails. */
+/** Walks the table of docs/reference/operations.md. A row or a column without a case here fails. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -122,7 +122,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   load: "--seed 7 --rate 5 --duration 5 --timeout 30s --lateness 60s",
 };
 
-const page = await readFile(join("docs", "reference", "coverage.md"), "utf8");
+const page = await readFile(join("docs", "reference", "operations.md"), "utf8");
 const [head = [], , ...rows] = (page.match(/^\|.*/gm) ?? []).map((line) => line.split(/ *\| */).slice(1, -1));
 const commands = head.slice(1).map((cell) => /\w+/.exec(cell)?.[0] ?? "");
 

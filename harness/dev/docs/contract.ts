@@ -6,7 +6,7 @@ import { type Form, formOf } from "../../target-file/schema/form.ts";
 import { allowedBy, code, table, text } from "./markdown.ts";
 
 const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a
-status, or a status with [an error code](promises.md#error-codes-and-final-refusals).`;
+status, or a status with [an error code](operations.md#error-codes-and-final-refusals).`;
 
 /** `init` starts from the first, and a file without a contract gets the second. */
 const USUAL_PROFILES = ["neutral", "strict"];

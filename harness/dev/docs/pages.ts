@@ -6,7 +6,6 @@ import { packageRoot } from "../../api/package.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { clientsPage } from "./clients.ts";
 import { contractPage } from "./contract.ts";
-import { invariantsPage } from "./invariants.ts";
 import { optionsPage } from "./options.ts";
 import { policyPage } from "./policy.ts";
 import { scenariosPage } from "./scenarios.ts";
@@ -24,19 +23,10 @@ export async function referencePages(): Promise<readonly Page[]> {
     page("docs/reference/options.md", "the help of harness/cli", await optionsPage()),
     page("docs/reference/target-file.md", "harness/model/target/target.ts", targetFilePage()),
     page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
-    page(
-      "docs/reference/client-file.md",
-      "harness/model/client/client.ts, client/play, and client/judge",
-      clientsPage(),
-    ),
+    page("docs/reference/client-file.md", "harness/model/client/client.ts and client/play", clientsPage()),
     page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
-    page("docs/reference/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
     page("docs/reference/policy.md", "harness/journeys/judge/*policy.ts", policyPage()),
-    page(
-      "docs/reference/tolerances.md",
-      `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`,
-      tolerancesPage(),
-    ),
+    page("harness/judge/TOLERANCES.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`, tolerancesPage()),
   ];
 }
 

@@ -5,11 +5,10 @@ import { code, table } from "./markdown.ts";
 
 const INTRODUCTION = `# The policy of journeys
 
-A trial of a [journey](journeys.md#the-rule) must end as some clean sequence does. Where it differs, the first rule below that applies decides.
-A **failure** gives exit code 1. A **question** gives 3 until you answer it. A **note** changes nothing, and names its rule.
+A trial of a [journey](journeys.md#the-rule) must end as its requests do when they run one after another. For each difference, the first matching rule below decides.
+A **failure** fails the run, a **question** makes it inconclusive until you answer, and a **note** is only reported.
 
-[Roles](journeys.md#roles) says what a log, a cache, a record of keys, and a quantity are, and what only looks like a record.
-What \`tables.ignore\` names is no difference. A fault includes a lease that expires.`;
+[Roles](journeys.md#roles) defines logs, caches, quantities, and bookkeeping. Data in \`tables.ignore\` is never compared. An expired lease counts as a fault.`;
 
 export function policyPage(): string {
   const rowsOf = (rules: readonly Omit<Rule<never>, "applies">[]) =>

@@ -2,21 +2,24 @@
 import type { Scenario } from "../../model/run/scenario.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `A requirement applies as far as the contract promises it. A run skips a scenario if the service lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
-operation, and these:`;
+const INTRODUCTION = `Each scenario tests [operations](operations.md) against one requirement, as far as your contract promises it. The column "needs" names the [keys of the target file](target-file.md) without which
+a run skips the scenario. It also uses these terms:`;
 
 const HOOKS = `A service with a [store proxy](faults.md#faults-between-statements) needs no \`slow\` and no \`fails\`.
 
-\`--quick\` has fewer rounds, and leaves out the scenarios that are marked **long**. Of those marked **core**, it runs what this service needs for a lost
-commit response, an error and a crash after the effect, failed and declined calls, and a takeover. The seed never chooses a check.`;
+\`--quick\` has fewer rounds, and leaves out the scenarios that are marked **long**. Of those marked **core**, it runs only the essential faults, such as a crash after the effect.`;
 
 /** Needs that many scenarios share: their text, a short name for it, and what that name means. */
 const SHARED_NEEDS = [
   ["`contract.leaseMs` of at most 10000, or undocumented", "short lease", "a `leaseMs` of at most 10 s, or none"],
-  ["`dependencies`, or `operations.*.downstream` with `${processor}`", "a call", "`dependencies`, or `downstream`"],
+  [
+    "`dependencies`, or `operations.*.downstream` with `${processor}`",
+    "an outbound call",
+    "`dependencies`, or `downstream`",
+  ],
   [
     'two replicas, or one that responds "in progress" to duplicates',
-    "a rival",
+    "concurrency",
     'two replicas, or one that responds "in progress" to duplicates',
   ],
   ["`start` with two replicas and a store without TLS", "proxy", "`start` with two replicas and a store without TLS"],
@@ -26,7 +29,7 @@ const SHARED_NEEDS = [
 
 /** Wordings that a table needs to say more plainly. */
 const PLAINER = [
-  ["outside the core, short lease", "short lease, except for its core"],
+  ["outside the core, short lease", "short lease for some faults"],
   [", and one `", ", and also `"],
   ["operations.*.", ""],
 ] as const;

@@ -13,17 +13,10 @@ const INTRODUCTION = `[The guide](../start/targets.md) has an example. A key tha
 pointer such as \`/amount\`, or a [pattern](../start/targets.md#forms-xml-and-other-text). A route is a method and a path, such as
 \`GET /health\`. Special characters in a path are percent-encoded.`;
 
-const ABOUT_RULES = `- **A rule is one query that only reads.** It has 10 s, and no placeholders. One that fails or returns a row before the first
-  request is a mistake in the file (exit code 2). One that cannot be read later makes the run inconclusive.
-- **A row counts if it outlasts all work.** Idemproof reads the rules after every scenario, every few seconds of a load, and when the
-  clients and jobs have ended. A row must then stay for 3 s more, or longer after faults and with slow workers. So a rule may be untrue
-  between two commits, a row that goes away is only a note, and \`--bail\` does not stop for a rule. A row is inconclusive if a fault
-  met a client that then gave up.
-- **A rule must hold whatever clients send.** A run also sends one body under two keys, and retries after a key has expired. So forbid two
-  rows with one \`\${operation}\` only if your service refuses the second. \`effects\` counts the rows of each key.
-- **Each row is reported once**, with the requests whose unique value, key, or id it has, or else with those after which it turned up. So
-  return ids, under names such as \`account_id\`, and give no two columns one name.
-- **Reports show five rows.** They hide secrets, columns such as \`api_key\`, and columns that are named like a pointer of \`redact\`.`;
+const ABOUT_RULES = `- A rule is one read-only query without placeholders, which must return within 10 s. If it returns a row before the first request, the run stops with an error.
+- A row fails the run only if it remains for at least 3 s after all requests and jobs have ended. So \`--bail\` does not stop for a rule.
+- A rule must hold whatever clients send. A run also sends one body under two keys, so two rows may rightly have the same \`\${operation}\`.
+- Return ids in columns such as \`account_id\`, so that the report can name the requests that caused a row.`;
 
 export function targetFilePage(): string {
   const form = formOf(targetFileSchema);
@@ -44,13 +37,20 @@ export function targetFilePage(): string {
 
 function sectionOf(key: string, form: Form, tables: KeyTables): readonly string[] {
   const { additionalProperties: named } = form;
-  const keys = typeof named === "object" ? ["Under each name:", tables.of(named, key)] : [tables.of(form, key)];
+  const keys =
+    typeof named === "object" ? ["Each entry has these keys:", tables.of(named, key)] : [tables.of(form, key)];
   return [`## ${code(key)}`, sentence(form.description), ...keys];
 }
 
 function rulesSection({ description, additionalProperties: rule }: Form, tables: KeyTables): readonly string[] {
   const [, long = {}] = (typeof rule === "object" && rule.anyOf) || [];
-  return ["## `rules`", sentence(description), "Under each name stands the query, or:", tables.of(long), ABOUT_RULES];
+  return [
+    "## `rules`",
+    sentence(description),
+    "Each entry is a query, or a map with these keys:",
+    tables.of(long),
+    ABOUT_RULES,
+  ];
 }
 
 function waysToRead({ anyOf: ways = [] }: Form, { anyOf: waysOfRecords = [] }: Form, tables: KeyTables): string[] {

@@ -1,7 +1,7 @@
 /**
  * The attempts of a run, kept so that a million of them need less than 256 MiB of heap. How they are kept, and how
  * most of their lines are read without `JSON.parse`, is the business of this folder alone
- * (docs/contributors/design.md).
+ * (harness/DESIGN.md).
  */
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import type { Line } from "../lines.ts";

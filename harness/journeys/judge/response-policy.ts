@@ -20,20 +20,20 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "key-in-field",
     level: "note",
-    when: "Another payload with a used key gets a success, and the key is a field that may name an object, such as `message_id`",
+    when: "A used key succeeds with another payload, but the key is a field such as `message_id`, which may only name an object",
     applies: ({ kind, group: { name, facts } }) =>
       kind === "not-refused" && facts.onceBy[name] !== "header" && !facts.isPlainKey && facts.answer !== "once",
   },
   {
     id: "refused-retry",
     level: "note",
-    when: "After a fault, a request that promises nothing gets a 4xx for good, with all of its work or none",
+    when: 'After a fault, a request that does not promise "once" keeps getting a 4xx, and has done all of its work or none',
     applies: (context) => hasAllWorkOrNone(context) && !isBroken(context) && !promisesOnce(context.group),
   },
   {
     id: "stored-failure",
     level: "note",
-    when: "After a fault other than a 429, each retry gets a stored failure that is no 409 or 5xx. It is no event, and moved no number and made no call",
+    when: "After a fault, each retry gets a stored refusal, and no amount has changed and no call was made. This does not excuse a 409, a 5xx, a webhook, or a provider's 429",
     applies: (context) => isUndone(context) && isStoredFailure(context) && context.trial.fault?.form !== "throttle",
   },
   {
@@ -45,28 +45,28 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "two-deletes",
     level: "note",
-    when: "Two requests of one DELETE route both succeed, and the state is right",
+    when: "Two requests to one DELETE route both succeed, and the stored data is correct",
     applies: (context) => context.kind === "extra-effect" && context.isRight && hasOnlyOwnDeletes(context),
   },
   {
     id: "server-error",
     level: "note",
-    when: 'A request gets a 5xx without a fault, and the state is right. It is not the plain repeat of a request that promises "once"',
+    when: 'A request gets a 5xx without a fault, but the stored data is correct. This does not excuse the plain repeat of a request that promises "once"',
     applies: ({ kind, trial, group }) => kind === "server-error" && !(trial.kind === "repeat" && promisesOnce(group)),
   },
   {
     id: "asked-route",
     level: "note",
-    when: "The state is wrong too, and the rule `installer` or `copied-session` asks about it",
+    when: "The rule `installer` or `copied-session` already asks about the same trial",
     applies: (context) => context.differences.some((one) => OF_WHOLE_ROUTE.includes(weightOf(one, context).rule)),
   },
   {
     id: "other-amount",
     level: "question",
-    when: "A success for a key has another amount than the first response, and the route has no answer `once`",
+    when: "A retry gets another amount than the first response, and you have not marked the route as `once`",
     applies: ({ field, group }) => field !== undefined && group.facts.answer !== "once",
   },
-  { id: "response", level: "failure", when: "Any other response", applies: () => true },
+  { id: "response", level: "failure", when: "The responses differ in any other way", applies: () => true },
 ];
 
 function hasAllWorkOrNone(context: Case): boolean {

@@ -1,7 +1,7 @@
 /**
  * Most operations of a load are plain: one attempt, a success of its own, and one effect that agrees with it. No invariant
  * can accuse such an operation, so it is only counted. The judge gets the others, and the plain ones that it compares
- * them with. docs/reference/load.md lists how each check is covered.
+ * them with. ../README.md lists how each check is covered.
  */
 import { grouped } from "../../core/grouped.ts";
 import { effectsByReference } from "../../history/ground-truth.ts";

@@ -1,6 +1,6 @@
 /**
  * The HTTP client of a bench: it keeps connections open, as a client in production does, and sends one request at a
- * time over each. Only this file is for other modules; docs/contributors/design.md says why it is not a library.
+ * time over each. Only this file is for other modules; harness/DESIGN.md says why it is not a library.
  */
 import type { Outcome } from "../../model/target/operation.ts";
 import { ConnectionPool } from "./connection-pool.ts";

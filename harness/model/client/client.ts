@@ -47,7 +47,9 @@ const place = z
     path: pattern.optional().describe("In the path: the first group of this regular expression"),
     pattern: pattern
       .optional()
-      .describe("Only a part of that value: the first group of this regular expression. Alone, it searches the body"),
+      .describe(
+        "Only a part of that value: the first group of this regular expression. Without another setting, the expression searches the body",
+      ),
   })
   .superRefine((given, context) => {
     const named = PLACES.filter((name) => given[name] !== undefined);
@@ -102,7 +104,9 @@ export const clientSchema = z.strictObject({
         .partialRecord(z.enum(TOLD), pattern)
         .meta({ title: "a map from succeeded, failed, or unknown to regular expressions" })
         .optional()
-        .describe("What the output says. The last line that matches counts, and it counts before the exit code"),
+        .describe(
+          "Patterns for the lines in which the client prints its result. The last matching line decides, and overrides the exit code",
+        ),
     })
     .optional()
     .describe("How the client reports its result. Default: exit code 0 is a success, and other codes are errors"),

@@ -51,7 +51,9 @@ export const caller = z.strictObject({
     .array(z.strictObject({ headers: headers.describe("Other headers that identify the same account") }))
     .min(1)
     .optional()
-    .describe("Further credentials of the same account, such as a second token. A key belongs to the account"),
+    .describe(
+      "Further credentials of the same account, such as a second token. A retry with any of them must get the first response",
+    ),
 });
 
 export type Login = z.output<typeof login>;

@@ -114,7 +114,9 @@ const inFlight = z
       .describe(
         "The response to a duplicate. For a status that can also be a final refusal, such as 400, name the error code too. `[]`: the service holds the duplicate back until the first response is there",
       ),
-    retryAfter: z.enum(["required", "optional"]).describe("Whether that response must say how long to wait"),
+    retryAfter: z
+      .enum(["required", "optional"])
+      .describe("Whether the response to a duplicate must have `Retry-After`"),
   })
   .describe("What a duplicate gets while the first request is in flight.");
 
@@ -125,7 +127,7 @@ const scope = z
     query: treatment.describe("The same key, used with another query"),
   })
   .describe(
-    "Whose key it is. `separate`: it is another key. `mismatch`: the service refuses it as a mismatch. `shared`: it is the same key. Of several values any is right.",
+    "What happens if a key is reused in another context. `separate`: it counts as a new key. `mismatch`: the service refuses it as a mismatch. `shared`: it is the same key. A list allows each of its values.",
   );
 
 const stored = z
@@ -133,11 +135,11 @@ const stored = z
     validation: storage.describe("After a response that refused the request as invalid"),
     failedBeforeEffect: storage.describe("After a 5xx that came before any effect"),
     declined: storage.describe(
-      "After the processor permanently declined the charge. A file that names another part of `stored` has to name this too: else it is `undocumented`",
+      "After the processor permanently declined the charge. If your file sets another part of `stored`, this part defaults to `undocumented`",
     ),
   })
   .describe(
-    "What becomes of the key after an error. `stored`: a retry gets the same response again. `released`: a retry executes. Of several values any is right.",
+    "What becomes of the key after an error. `stored`: a retry gets the same response again. `released`: a retry executes. A list allows each of its values.",
   );
 
 const promises = {
@@ -146,7 +148,7 @@ const promises = {
   fingerprint: z
     .enum(["canonical", "raw", "none", "undocumented"])
     .describe(
-      "What the service compares when a key comes again. `canonical`: the meaning of the request, so that equal spellings match. `raw`: its bytes. `none`: nothing, only the key counts",
+      "What the service compares when a key comes again. `canonical`: the meaning of the request, so that equal spellings match. `raw`: its bytes. `none`: the service ignores the payload",
     ),
   replay,
   inFlight,
@@ -156,7 +158,7 @@ const promises = {
   mismatchInFlight: z
     .union([undocumented, answers])
     .describe(
-      "The same, while the first request is in flight. Many services cannot compare payloads yet, and respond as to a duplicate",
+      "The response to another payload while the first request is in flight. Many services cannot compare payloads yet, and respond as to a duplicate",
     ),
   stored,
   retentionMs: milliseconds.describe("How long a response is replayed, at least, from the receipt of its request"),
@@ -169,13 +171,13 @@ const promises = {
         .meta({ title: "a list with any of new, refused, kept" }),
     ])
     .describe(
-      "What the key stands for after that. `new`: a new operation. `refused`: nothing, because it is refused. `kept`: the first operation still, until the service cleans it up",
+      "What happens to a key after its retention. `new`: it starts a new operation. `refused`: the service refuses it. `kept`: it gets the first response until the cleanup runs",
     ),
   leaseMs: milliseconds.describe(
-    "How long a key stays in progress, at most, after its holder died or stood still. Then a retry takes it over",
+    "How long a key stays in progress, at most, after its request has crashed or stalled. Then a retry takes it over",
   ),
   internalHeaders: headerNames.describe(
-    "Request headers with a meaning inside the key layer, such as `x-replayed`, or `x-replay: force` if the value matters. Idemproof sends them as a client would, and they must have no effect",
+    "Request headers with a meaning inside your idempotency code, such as `x-replayed`, or `x-replay: force` if the value matters. Idemproof sends them as a client would, and they must have no effect",
   ),
   levels: z
     .record(z.string(), z.enum(LEVELS))

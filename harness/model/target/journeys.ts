@@ -31,7 +31,7 @@ export const journey = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "Instead of `command`: tests that call the application in their own process, such as `pytest` or `npm test`. A run sends their requests to the real service, each on the rows of its test",
+      "Instead of `command`: tests that call the application in their own process, such as `pytest` or `npm test`. A run sends their requests to the real service, each with the database rows that its test had",
     ),
   file: z
     .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
@@ -42,8 +42,13 @@ export const journey = z.strictObject({
     ),
   urlVariable: text(/^[A-Za-z_]\w*$/, "the name of a variable, such as BASE_URL")
     .optional()
-    .describe("One more variable that gets the URL, if the test reads another one"),
-  port: z.int().min(1).max(65_535).optional().describe("The port to record at, if the test has a fixed one"),
+    .describe("The variable from which your test reads the URL of the service, if that is not `IDEMPROOF_URL`"),
+  port: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe("The port to which your test sends its requests, if that port is fixed"),
   timeoutMs: z
     .int()
     .min(1_000)
@@ -64,7 +69,7 @@ export const journey = z.strictObject({
     .min(0)
     .optional()
     .describe(
-      "The longest pause of a process that holds a lease or a lock. Shorter leases expire in a trial, and both owners go on. 0: no such trial. Default: 600000",
+      "How long a trial simulates a stall of the process that holds a lease or a lock. A shorter lease expires meanwhile, so a duplicate can take over. 0 switches these trials off. Default: 600000",
     ),
   volatile: z
     .array(pointer)
@@ -87,7 +92,7 @@ export const journey = z.strictObject({
     .enum(["stored", "released"])
     .optional()
     .describe(
-      "For a 202 whose job has given up. `stored`: a retry may get that 202 again. `released`: it must do the work, or report the failure",
+      "What a retry may get if the request got a 202 and its job has failed for good. `stored`: a retry may get that 202 again. `released`: it must do the work, or report the failure",
     ),
   checksContract: z
     .boolean()
@@ -104,7 +109,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(ROUTE_ANSWERS))
     .optional()
     .describe(
-      "What you intend, by the name of a route in the result. `once`: a repeat must not run again. `allowed`: it may. `untested`: the run leaves the route out",
+      "What a repeated request may do on each route. `once`: a repeat must not run again. `allowed`: it may. `untested`: the run leaves the route out",
     ),
 });
 

@@ -41,7 +41,7 @@ export const group = z.strictObject({
   same: members
     .optional()
     .describe(
-      "Members that announce one fact, such as a return page and a webhook. What each does alone happens once. A single delivery announces what `setup` did",
+      "Members that announce one fact, such as a return page and a webhook. Their effect must happen only once. If the only member is a delivery, it must not repeat the effect of `setup`",
     ),
   inOrder: members
     .optional()
@@ -51,7 +51,7 @@ export const group = z.strictObject({
   race: members
     .optional()
     .describe(
-      "Instead of `same`: operations that compete for a limited thing, such as the last seat. They must end as some sequence of them would. A name may stand twice",
+      "Instead of `same`: operations that compete for a limited thing, such as the last seat. They must end as if they had run one after another. You may list an operation twice",
     ),
   winners: z
     .int()

@@ -1,4 +1,4 @@
-/** Other requests of one operation that a target file describes: without the key layer, or with a large response. */
+/** Other requests of one operation that a target file describes: without its idempotency code, or with a large response. */
 import { plainText, variedText } from "./payload.ts";
 import type { TargetOperation } from "./target.ts";
 

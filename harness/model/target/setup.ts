@@ -16,7 +16,7 @@ export const setup = z
   .record(
     stepName,
     z.strictObject({
-      request: setupRequest.describe("The request that makes it"),
+      request: setupRequest.describe("The request that creates the object"),
       command: z
         .string()
         .min(1)
@@ -26,7 +26,9 @@ export const setup = z
         ),
       value: field
         .optional()
-        .describe("Where the value is in the body of the response, or a pattern for `header`. A step needs no value"),
+        .describe(
+          "Where the value is in the body of the response, or a pattern for `header`. Leave it out if no later request needs a value",
+        ),
       header: z
         .string()
         .min(1)
@@ -36,8 +38,8 @@ export const setup = z
         .record(
           stepName,
           z.strictObject({
-            value: field.optional().describe("As `value` of the step"),
-            header: z.string().min(1).optional().describe("As `header` of the step"),
+            value: field.optional().describe("Where this value is in the body of the response"),
+            header: z.string().min(1).optional().describe("The response header with this value"),
           }),
         )
         .optional()

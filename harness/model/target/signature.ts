@@ -76,7 +76,9 @@ export type Scheme = keyof typeof SCHEMES;
 export const signSchema = z.strictObject({
   scheme: z
     .enum(Object.keys(SCHEMES) as [Scheme, ...Scheme[]])
-    .describe("How the sender signs. For `hmac`, the keys below describe it. Beside a name, they replace its values"),
+    .describe(
+      "How the sender signs. For `hmac`, the keys below describe it. For a named sender, they override its defaults",
+    ),
   secret: z
     .string()
     .min(1)

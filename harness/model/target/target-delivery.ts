@@ -21,14 +21,16 @@ export const delivery = z.strictObject({
     .describe(
       "Where the id of the message is: at a JSON pointer of the body, or in a header, as in `{ header: x-event-id }`. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
     ),
-  headers: headers.optional().describe("Headers of the request or the message. They can hold the same names as `body`"),
+  headers: headers
+    .optional()
+    .describe("Headers of the request or the message. They can use the same placeholders as `body`"),
   body: jsonObject.describe(
     "The message. ${message} becomes its id, and ${operation} a value that is unique to the message. A webhook with the header `content-type: application/x-www-form-urlencoded` sends it as a form",
   ),
   setup: setup
     .optional()
     .describe(
-      "Requests that make what each message is about, as for an operation. A member of `related` has that of its group",
+      "Requests that make what each message is about, as for an operation. A member of a group uses the setup of that group",
     ),
   sign: signSchema.optional().describe("How the sender signs the message"),
   slow: slow.optional().describe("How to make the handler slow"),

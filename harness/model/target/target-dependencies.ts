@@ -16,7 +16,7 @@ export const GUESSED_BODY = { id: "${id}" };
 
 const reply = z.strictObject({
   status: status.default(200).describe("The status of the response"),
-  headers: headers.default({}).describe("Its headers"),
+  headers: headers.default({}).describe("The headers of the response"),
   body: json.optional().describe("JSON, or the whole body as text. ${id} becomes a new id for each effect"),
 });
 
@@ -24,7 +24,7 @@ const response = reply.extend({
   finds: route
     .optional()
     .describe(
-      "Makes the route a lookup of the objects that this other route has created, such as `POST /charges`. The list in `body`, or else its object, gets those that the call names",
+      "Makes the route a lookup of the objects that this other route has created, such as `POST /charges`. The mock puts the matching objects into `body`",
     ),
   notFound: reply
     .optional()
@@ -108,7 +108,7 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "For a dependency without `preset`. `true`: it executes every call, even one with a used key. It wins over `key`. With neither, the run asks if the service repeats a call with the same key",
+      "For a dependency without `preset`. `true`: it executes every call, even one with a used key. It wins over `key`. If you set neither, a repeated call with the same key raises a question",
     ),
   host: text(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "a host name such as api.stripe.com, without scheme or port")
     .optional()
@@ -143,7 +143,9 @@ const dependency = z.strictObject({
   ignoredParameters: z
     .array(z.string().min(1))
     .optional()
-    .describe("For the preset stripe: parameters that it does not model, and may ignore. It refuses any other"),
+    .describe(
+      "For the preset stripe: parameters that it does not model, and may ignore. The mock refuses other unknown parameters",
+    ),
   webhook: webhook
     .optional()
     .describe("For the preset stripe: it sends signed events for its objects to this endpoint of the service"),

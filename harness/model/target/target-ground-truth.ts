@@ -61,7 +61,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What a write does to the run if the evidence does not show whether it is an effect. `inconclusive`: the run exits with 3, also if it watched no effect, or cannot tell whether a blocked key becomes free. `warn` keeps the exit code. Default: `warn`, except for the questions of a journey",
+            "What happens if Idemproof cannot tell whether a write is an effect. `inconclusive`: the run exits with 3, also if it watched no effect, or cannot tell whether a blocked key becomes free. `warn`: the run only warns. Default: `warn`, except for the questions of a journey",
           ),
         on: watched
           .optional()
@@ -72,7 +72,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       })
       .optional()
       .describe(
-        "On PostgreSQL, MySQL, SQLite, and Redis, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
+        "On PostgreSQL, MySQL, SQLite, and Redis, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. These settings correct what it learns",
       ),
     totals: z
       .union([sql, http, program])

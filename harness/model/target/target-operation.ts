@@ -16,7 +16,9 @@ export const variation = z
   .meta({ title: "a map of fields that replace those of the body, or { raw: text }" });
 
 export const condition = z.strictObject({
-  headers: headers.describe("Request headers that ask for this behaviour. The service must not fingerprint them"),
+  headers: headers.describe(
+    "Request headers that ask for this behaviour. The service must ignore them when it compares payloads",
+  ),
 });
 export const slow = condition.extend({
   ms: z.int().min(20).max(5_000).describe("How long the handler takes then, in milliseconds"),
@@ -29,7 +31,7 @@ const operationKeys = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Requests that run anew for each operation, outside of faults and measurements. They make what it acts on: ${payment} in the path, headers, or body becomes the value of `setup.payment`",
+      "Requests that run anew for each operation, outside of faults and measurements. They create the object that it acts on: ${payment} in the path, headers, or body becomes the value of `setup.payment`",
     ),
   request: z
     .strictObject({
@@ -54,7 +56,7 @@ const operationKeys = z.strictObject({
   command: text(/\S/, "a shell command such as node run.js")
     .optional()
     .describe(
-      "Instead of `request`: a shell command that handles whatever is due, and then ends. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again. A run may take 60 s, or `start.readyMs` and `--timeout` together if that is longer. Its output is in `commands.log`. It needs `start.command`, and takes no placeholders",
+      "Instead of `request`: a shell command that processes all pending items and exits, as a cron job does. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again. A run may take 60 s, or `start.readyMs` and `--timeout` together if that is longer. Its output is in `commands.log`. It needs `start.command`, and takes no placeholders",
     ),
   once: z
     .string()
@@ -67,7 +69,9 @@ const operationKeys = z.strictObject({
     .boolean()
     .meta({ title: "true, and no schedule: Idemproof starts each run itself" })
     .optional()
-    .describe("`true`: it handles whatever is due, as a cron job does. Its `setup` makes an item due"),
+    .describe(
+      "`true`: the operation processes all pending items, as a cron job does. Its `setup` must create one such item",
+    ),
   caller: z
     .string()
     .optional()
@@ -83,7 +87,7 @@ const operationKeys = z.strictObject({
     .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })
     .default([])
     .describe(
-      "Fields that the service must fingerprint: a list of JSON pointers, or a map from each pointer to another valid value. XML and other text have patterns instead, such as `<amount>(.*?)</amount>`",
+      "Fields in which another value makes a different request: a list of JSON pointers, or a map from each pointer to another valid value. XML and other text have patterns instead, such as `<amount>(.*?)</amount>`",
     ),
   equal: z.array(variation).default([]).describe("Other spellings of the body that mean the same request"),
   different: z
@@ -94,7 +98,7 @@ const operationKeys = z.strictObject({
   invalid: variation.optional().describe("A body that the service must refuse as invalid"),
   invalidStatus: statuses
     .default([...INVALID_STATUSES])
-    .describe("The statuses of that refusal, each with or without an error code"),
+    .describe("The statuses with which the service refuses the `invalid` body, each with or without an error code"),
   compensated: variation
     .optional()
     .describe(
@@ -107,7 +111,7 @@ const operationKeys = z.strictObject({
     ),
   query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
     .optional()
-    .describe("A query that makes this another request"),
+    .describe("A query string that turns this request into a different one"),
   slow: slow.optional().describe("How to make the handler slow"),
   fails: condition.optional().describe("How to make the handler fail with a 5xx before it has any effect"),
   downstream: z
@@ -123,19 +127,19 @@ const operationKeys = z.strictObject({
     })
     .optional()
     .describe(
-      "For a service that cooperates: at certain phases of an operation, it asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
+      "For a service with test hooks: at certain phases of an operation, it asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
     ),
   sign: signSchema.optional().describe("How each request is signed, if the service verifies that"),
   baseline: z
     .strictObject({
-      path: path.optional().describe("Another path"),
+      path: path.optional().describe("The path to use instead of `request.path`"),
       headers: headers.optional().describe("Headers in addition to those of the request"),
     })
     .optional()
-    .describe("For `bench`: how to reach the same operation without the key layer"),
+    .describe("For `bench`: how to reach the same operation without its idempotency code"),
   large: z
     .strictObject({
-      path: path.optional().describe("Another path"),
+      path: path.optional().describe("The path to use instead of `request.path`"),
       headers: headers.optional().describe("Headers in addition to those of the request"),
       body: jsonObject.optional().describe("Fields that replace those of the body"),
     })

@@ -59,7 +59,7 @@ export const start = z.strictObject({
   seed: command
     .optional()
     .describe(
-      "A command that runs in each environment when the replicas are ready. It gets the ports of the first one",
+      "A command that runs in each environment when the replicas are ready. Use it to create data through the API of the first replica",
     ),
   prepareMs: z
     .int()
@@ -72,7 +72,7 @@ export const start = z.strictObject({
   files: files
     .optional()
     .describe(
-      "Config files: a map from names to texts, or to `{ template: path }`. They can use the names of `env`, and are written to the folder ${files}",
+      "Config files: a map from names to texts, or to `{ template: path }`. They can use the same placeholders as `env`, and are written to the folder ${files}",
     ),
   command: command
     .optional()
@@ -98,12 +98,12 @@ export const start = z.strictObject({
     ),
   baseline: z
     .strictObject({
-      command: command.optional().describe("Another command"),
+      command: command.optional().describe("The command that starts the baseline"),
       env: variables.optional().describe("Variables in addition to `env`"),
     })
     .optional()
     .describe(
-      "For `bench`: how to start the same service without its key layer, with another command or more variables",
+      "For `bench`: how to start the same service without its idempotency code, with another command or more variables",
     ),
   replicas: z
     .int()
@@ -114,7 +114,7 @@ export const start = z.strictObject({
   ready: route
     .optional()
     .describe(
-      "A replica is ready when it responds to this request with a 2xx. A service that only takes messages from queues can do without: it is ready when it consumes",
+      "A replica is ready when it responds to this request with a 2xx. A service that only takes messages from queues needs no such request, and is ready when it starts to consume",
     ),
   readyStatus: z
     .int()
@@ -144,7 +144,9 @@ export const start = z.strictObject({
   lines: z
     .boolean()
     .optional()
-    .describe("`false`: Node.js and Python do not load the hook that finds lines of code. Failures then have none"),
+    .describe(
+      "`false`: Node.js and Python do not load the hook that finds lines of code. Failures are then reported without a line",
+    ),
   toxiproxy: z
     .boolean()
     .optional()

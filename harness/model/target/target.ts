@@ -112,7 +112,7 @@ export const targetSchema = z
       .array(route)
       .optional()
       .describe(
-        "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports name those that are no operation or delivery. They change no verdict",
+        "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports list them, but they do not change the verdict",
       ),
     data: data
       .optional()
@@ -124,7 +124,7 @@ export const targetSchema = z
       .describe("What the service promises about its keys: a published profile, and the promises that differ from it"),
     explore: z
       .strictObject({
-        env: variables.describe("Variables in addition to `start.env`, such as no timers and no artificial work"),
+        env: variables.describe("Variables in addition to `start.env`, for example to switch off background timers"),
       })
       .optional()
       .describe("How Idemproof starts the service for `explore`, which runs every interleaving of its SQL statements"),
@@ -158,7 +158,7 @@ export const targetSchema = z
       .enum(SIZE_NAMES)
       .optional()
       .describe(
-        "How large the bursts are, and how many keys a scenario uses. Default: measured before the first scenario",
+        "How many duplicates are sent at once, and how many keys a scenario uses. Default: measured before the first scenario",
       ),
     work: work.optional().describe("Jobs that follow a response, and their workers"),
     patienceMs: z
@@ -167,7 +167,7 @@ export const targetSchema = z
       .max(600_000)
       .optional()
       .describe(
-        "How long a key may stay in progress after its holder was lost, if no lease is documented. A key that outlives this fails the run. Default: a claim may last for 10 minutes",
+        "How long a key may stay in progress after its request has crashed, if no lease is documented. A key that outlives this fails the run. Default: 10 minutes",
       ),
     ...groundTruthKeys,
   })

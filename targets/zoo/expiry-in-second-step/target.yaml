@@ -66,7 +66,7 @@ limits:
     harm: twice
     when: after-crash
     says: A process that ends between the effect and the stored response leaves a key that expires, and a retry executes
-    source: docs/reference/stores.md#other-stores
+    source: targets/stores/README.md#other-stores
   - <<: *twice
     when: after-failure
     says: A response that cannot be stored is forgotten, and a retry executes

@@ -8,7 +8,7 @@ import { type Explanation, explanationOf } from "./explanation.ts";
 import { faultReach } from "./fault-reach.ts";
 import { followsInjectedFailure } from "./injected-failure.ts";
 
-/** The evidence and the bounds of each excuse, for `docs/reference/tolerances.md`. */
+/** The evidence and the bounds of each excuse, for `harness/judge/TOLERANCES.md`. */
 export const EXCUSES = {
   fault: "A fault reached the request's key, replica, or database. Ends `AFTERMATH_MS` after the fault.",
   blocked:
@@ -27,7 +27,7 @@ export const EXCUSES = {
     "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",
   "busy-machine": "A server error after `OWN_TIMEOUT_MS`, while the machine lacked CPU. Limited by `SLOW_ERRORS_MAX`.",
   "slow-machine":
-    "The request timed out while other requests were slow too, the machine stalled, or a busy machine let requests queue up. The scenario is [repeated](../start/pass.md#inconclusive-runs).",
+    "The request timed out while other requests were slow too, the machine stalled, or a busy machine let requests queue up. The scenario is [repeated](../../docs/start/pass.md#inconclusive-runs).",
   "shed-load": "A 503 or a timeout in `bench` or `load`. It is a figure for thresholds there.",
 } as const;
 

@@ -46,21 +46,6 @@ test("the zoo fails if a caught target gets another repair than it declares, or 
   expect([["atomic-claim"], ["share-keys"], []].map(passes)).toEqual([true, false, false]);
 });
 
-test("the manual lists each repair once, with the recipe and the facts that it requires", async () => {
-  const page = await readFile(join(packageRoot, "docs", "contributors", "repairs.md"), "utf8");
-  const rows = allRepairs.map(({ id, title, requires, recipe = {} }) => {
-    const needs = [
-      ...(recipe.with ?? []),
-      ...(recipe.without ?? []).map((one) => `no ${one}`),
-      ...(recipe.fineWithout ? [`fine without ${recipe.fineWithout}`] : []),
-    ];
-    return `| \`${id}\` | ${title} | ${needs.join(", ") || "any"} | ${requires} |`;
-  });
-  expect(
-    page
-      .replace(/ +/g, " ")
-      .split("\n")
-      .filter((line) => line.startsWith("| `")),
-  ).toEqual(rows.sort());
+test("each repair has an id of its own", () => {
   expect(new Set(ids).size).toBe(ids.length);
 });
