@@ -22,7 +22,7 @@ import {
   sequenceTrial,
 } from "../plans/route-plans.ts";
 import { ANY_TABLE } from "../play/background/polls.ts";
-import type { CleanPlay, Start } from "../play/clean/clean-plays.ts";
+import { type CleanPlay, callCountOf, type Start } from "../play/clean/clean-plays.ts";
 import { isInJob } from "../play/findings.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
@@ -44,9 +44,8 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
   const effect = effectOf(run, twice);
   run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
-  const callsOf = ({ points }: CleanPlay): number => points.filter(({ at }) => at.kind === "call").length;
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
-  const isReplayed = callsOf(twice) > callsOf(once) && !again.some(({ change }) => change.kind === "call");
+  const isReplayed = callCountOf(twice) > callCountOf(once) && !again.some(({ change }) => change.kind === "call");
   const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
   // Booking an amount twice is always wrong if the provider deduplicated the call, so such a route must be idempotent.
   const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;

@@ -6,7 +6,7 @@
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
-import type { CleanPlay } from "../play/clean/clean-plays.ts";
+import { type CleanPlay, callCountOf } from "../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../play/play.ts";
 import { hasOwnKey, type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import { tryAll } from "./own-trials.ts";
@@ -27,7 +27,7 @@ export async function secondOperationPlans(route: JourneyRoute): Promise<readonl
   if (hasMismatchedCall && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls)
     return [planOf([name])];
   if (hasOwnKey(route)) return newKeyPlans(route, once);
-  const second = callsIn(once) > 0 && !request.isSigned ? withNewValues(request)[0]?.(1) : undefined;
+  const second = callCountOf(once) > 0 && !request.isSigned ? withNewValues(request)[0]?.(1) : undefined;
   return second ? mismatchPlans(route, second) : [];
 }
 
@@ -125,11 +125,7 @@ function planOf(sent: readonly string[]): TrialPlan {
   return sequenceTrial("variation", sent, { expects: [sent.slice(0, -1), sent] });
 }
 
-function callsIn({ points }: CleanPlay): number {
-  return points.filter(({ at }) => at.kind === "call").length;
-}
-
 /** Counts the outgoing calls that had no effect at the provider, such as those that it deduplicated. */
 function deduplicatedCallsIn(one: CleanPlay): number {
-  return callsIn(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
+  return callCountOf(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
 }

@@ -299,3 +299,8 @@ function wayOfVarying(difference: StateDifference): Varying[string] | undefined 
   // An amount that only one play has moved is a difference in its work.
   return actual.startsWith("[") ? "write" : undefined;
 }
+
+/** How many writing calls the service made to its dependencies in a clean play. */
+export function callCountOf({ points }: CleanPlay): number {
+  return points.filter(({ at }) => at.kind === "call").length;
+}
