@@ -19,6 +19,6 @@ export interface FirstRecording extends IdleService {
 }
 
 export async function observeIdleService(target: RestorableTarget, traces: TrialTraces): Promise<IdleService> {
-  const restless = await target.listen();
+  const restless = await target.observeIdle();
   return { restless, statements: traces.endIdleTime(), start: await target.checkpoint() };
 }

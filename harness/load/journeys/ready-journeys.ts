@@ -105,7 +105,7 @@ export function now(): number {
 
 async function recordAll(stage: Stage, progress: Progress) {
   await using target = await RestorableTarget.open(withoutStandIns(stage));
-  await target.listen();
+  await target.observeIdle();
   const recorded: RecordedJourney[] = [];
   for (const one of Object.entries(stage.target.file.journeys ?? {})) {
     progress.step(`recording ${one[0]} twice`);

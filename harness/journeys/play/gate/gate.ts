@@ -8,10 +8,9 @@ import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import { until } from "../../../environment/until.ts";
 import { siteOf } from "../../../model/run/outbound.ts";
-import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { placeWrittenBy } from "../../../runner/trials/handler-fault.ts";
 import { type HeldSession, rowsIn, type StepResult } from "../../../store-proxy/held-session.ts";
-import { type Decision, type Passing, type Position, StatementWatch } from "../../../store-proxy/statement-watch.ts";
+import type { Passing, Position } from "../../../store-proxy/statement-watch.ts";
 import { namesQueue } from "../../../stores/list.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { noteStatement, pollNameOf } from "../background/housekeeping.ts";
@@ -19,45 +18,24 @@ import { JobPace, type Process } from "../background/job-pace.ts";
 import { FOUND_JOB, kindOf, type TimedStep } from "../background/pauses.ts";
 import { ANY_KEY, type Polls, tablesOf } from "../background/polls.ts";
 import { Sweeps } from "../background/sweeps.ts";
+import { type Action, type Breakpoint, Breakpoints } from "./breakpoints.ts";
+import { intercept } from "./intercept.ts";
+import { type Flight, OpenWork, STUCK_MS } from "./open-work.ts";
 import { OpenWrites } from "./open-writes.ts";
-import { isSamePoint, outlineOf } from "./point-names.ts";
+import { outlineOf } from "./point-names.ts";
+import { OF_QUEUE, StepLog } from "./step-log.ts";
 
-/** A statement or a transaction that is silent for this long is stuck. */
-const STUCK_MS = 2_000;
 /** On a busy machine, a handler that goes on after its response may be silent for this long. */
 const EXPECTED_MS = 600;
 /** Limit for a poll that waits until the job of another process has ended. */
 const TURN_MS = 500;
-/** Ends the name of a command with which a worker keeps the books of its queue. */
-const OF_QUEUE = " of the queue";
-
-/** A `deadlock` is for a statement. The last two are for a call. */
-export type Action = "go" | "fail" | "cut" | "deadlock" | "decline" | "throttle";
-type Numbered = NonNullable<HandlerPoint["statement"]>;
-
-export interface Breakpoint {
-  readonly at: HandlerPoint;
-  readonly isAfter: boolean;
-  /** The statement or the call waits for it. */
-  onHit(process: Process): Promise<Action>;
-}
-
-interface Flight {
-  readonly process: Process;
-  readonly at: number;
-  /** Undefined: it is a poll. */
-  readonly statement: Numbered | undefined;
-  readonly outline: Numbered | undefined;
-  readonly timed: TimedStep | undefined;
-}
 
 export class Gate implements Disposable {
-  /** What the service did since `reset`, without its polls. */
-  observed: ObservedStep[] = [];
   /** Since `reset`: each step, with the silence before it. */
   timeline: TimedStep[] = [];
   /** The names of steps that should follow the responses so far. */
   readonly expected = new Set<string>();
+  readonly open = new OpenWork();
   readonly job = new JobPace();
   /** No request has come yet. */
   isUnasked = false;
@@ -71,46 +49,31 @@ export class Gate implements Disposable {
   /** The workers of a queue. They may begin a job before its request has a response. */
   readonly #consumers: Set<Process>;
   readonly #stop: () => void;
-  readonly #flights = new Map<HeldSession | SeenCall, Flight>();
   readonly #writes = new OpenWrites();
-  /** The open transactions that have changed or locked something. */
-  readonly #locking = new Set<HeldSession>();
-  /** The tables that the last poll of each process has changed when it found work. */
-  readonly #claims = new Map<Process, readonly string[]>();
-  readonly #counts = new Map<string, number>();
-  #breakpoint: Breakpoint | undefined;
-  readonly #held = new Set<HeldSession | SeenCall>();
+  readonly #breakpoints = new Breakpoints();
+  #log = new StepLog();
   #pause: { readonly over: Promise<unknown>; isForAll: boolean } | undefined;
   #requests = 0;
   #activeAt = performance.now();
 
-  constructor({ storeProxies, workers, dependencies, processor, broker }: RunningTarget, polls: Polls) {
-    this.#consumers = new Set(broker ? workers?.all.map(({ name }) => name) : []);
+  constructor(running: RunningTarget, polls: Polls) {
+    this.#consumers = new Set(running.broker ? running.workers?.all.map(({ name }) => name) : []);
     this.#polls = polls;
-    const beside = (workers?.all ?? []).flatMap(({ name, proxy }) => (proxy ? { name, proxy } : []));
-    const processOf = ({ replica }: Passing): Process => beside[replica - storeProxies.length]?.name ?? replica;
-    const stop = new StatementWatch([...storeProxies, ...beside.map(({ proxy }) => proxy)], {
-      ownerOf: () => null,
-      likelyOwnerOf: () => null,
-      holdsBackground: true,
-      decide: async (passing, _, result): Promise<Decision> => {
-        const action = await (result
-          ? this.#afterStatement(passing, result)
-          : this.#beforeStatement(passing, processOf(passing)));
-        return action === "go" || action === "cut" || action === "deadlock" ? action : "refuse";
+    this.#stop = intercept(running, {
+      beforeStatement: (passing, process) => this.#beforeStatement(passing, process),
+      afterStatement: (passing, result) => this.#afterStatement(passing, result),
+      statementFailed: (session) => {
+        if (this.open.flights.get(session)?.statement) this.touch();
+        this.open.flights.delete(session);
+        this.#writes.noteFailure(session);
       },
-      failed: ({ step }) => {
-        if (this.#flights.get(step.session)?.statement) this.touch();
-        this.#flights.delete(step.session);
-        this.#writes.noteFailure(step.session);
-      },
-    }).begin();
-    const faults = dependencies?.faults ?? processor?.faults;
-    if (faults) faults.decide = (call, position) => this.#atCall(call, position, faults);
-    this.#stop = () => {
-      stop();
-      if (faults) faults.decide = undefined;
-    };
+      atCall: (call, position, faults) => this.#atCall(call, position, faults),
+    });
+  }
+
+  /** The statements and calls of the service since `reset`, without background polling. */
+  get observed(): readonly ObservedStep[] {
+    return this.#log.steps;
   }
 
   /** Such a queue retries its jobs by timers in the memory of a worker. */
@@ -122,19 +85,12 @@ export class Gate implements Disposable {
     return performance.now() - this.#activeAt;
   }
 
-  /** The sessions whose statement is at the store. */
-  get sessionsAtWork(): readonly HeldSession[] {
-    return [...this.#flights.keys()].flatMap((one) => ("pid" in one && !this.#held.has(one) ? one : []));
-  }
-
   /** What a breakpoint holds does not count. */
   isQuiet(quietMs: number): boolean {
-    for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
-    for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
-    const open = [...this.#flights.keys(), ...(this.#held.size > 0 ? [] : this.#locking)];
-    const leastMs = open.some((one) => !this.#held.has(one)) ? STUCK_MS : this.job.quietMs;
+    this.open.dropEnded();
+    const leastMs = this.open.isBusy ? STUCK_MS : this.job.quietMs;
     const isUnfinished =
-      this.#held.size === 0 && [...this.expected].some((name) => this.timeline.every((one) => one.name !== name));
+      this.open.held.size === 0 && [...this.expected].some((name) => this.timeline.every((one) => one.name !== name));
     return this.silentMs >= Math.max(quietMs, leastMs, isUnfinished ? EXPECTED_MS : 0);
   }
 
@@ -143,23 +99,18 @@ export class Gate implements Disposable {
   }
 
   reset(): void {
-    this.observed = [];
-    this.#claims.clear();
+    this.#log = new StepLog();
     this.outage = undefined;
     this.timeline = [];
     this.expected.clear();
     this.job.worker = undefined;
-    this.#counts.clear();
+    this.#breakpoints.resetCounts();
     this.#polls.disturb();
   }
 
   /** Points are counted from now on. The returned function takes the breakpoint away. */
   arm(breakpoint: Breakpoint): () => void {
-    this.#counts.clear();
-    this.#breakpoint = breakpoint;
-    return () => {
-      this.#breakpoint = undefined;
-    };
+    return this.#breakpoints.arm(breakpoint);
   }
 
   /** For a request or a start. What the service sends meanwhile is no late work and no new poll. */
@@ -199,10 +150,10 @@ export class Gate implements Disposable {
       return "go";
     }
     // The late writes of two duplicates can look like a poll. A trial must still reach that statement.
-    const isAwaited = !statement.namesKeys && this.#breakpoint?.at.statement?.name === passing.name;
+    const isAwaited = !statement.namesKeys && this.#breakpoints.isArmedAt(passing.name);
     const pollName = pollNameOf(passing);
     const isPoll = this.#polls.has(pollName) || this.#polls.heartbeats.isDue(pollName, process);
-    const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
+    const mayWait = !this.open.locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
     const turnEnd = performance.now() + TURN_MS;
     while (mayWait) {
@@ -225,18 +176,18 @@ export class Gate implements Disposable {
   }
 
   #isTurnOf(process: Process): boolean {
-    if (this.#held.size > 0) return true;
-    const isPolling = [...this.#flights.values()].some((one) => one.process !== process && !one.statement);
+    if (this.open.held.size > 0) return true;
+    const isPolling = [...this.open.flights.values()].some((one) => one.process !== process && !one.statement);
     return !isPolling && ((this.job.worker ?? process) === process || this.isQuiet(0));
   }
 
   async #afterStatement(passing: Passing, result: StepResult): Promise<Action> {
     const { session, statement } = passing.step;
-    const flight = this.#flights.get(session);
+    const flight = this.open.flights.get(session);
     if (flight === undefined) return "go";
     const name = pollNameOf(passing);
     const written = placeWrittenBy(passing, result);
-    if (this.#requests > 0 || this.#held.size > 0) this.#polls.disturb();
+    if (this.#requests > 0 || this.open.held.size > 0) this.#polls.disturb();
     const isHousekeeping = noteStatement(this.#polls, name, statement, {
       ...flight,
       result: result.result,
@@ -253,7 +204,7 @@ export class Gate implements Disposable {
       if (!flight.statement && rowsIn(result.result) !== 0) this.#noteJob(flight.process);
       this.#noteStep(flight, name);
       const point = this.#writes.pointOf(passing, flight.statement?.name ?? name, written);
-      if (statement.locks && session.isInTransaction) this.#locking.add(session);
+      if (statement.locks && session.isInTransaction) this.open.locking.add(session);
       if (written && !this.isUnasked) this.#polls.noteWrite();
       if (written && statement.namesKeys) this.#polls.noteQueues(false, flight.at);
       // A restarted worker has a new heartbeat, which is no known poll. The jobs of its queue have their own wait.
@@ -261,13 +212,13 @@ export class Gate implements Disposable {
         this.#polls.wrote(statement.namesKeys ? [ANY_KEY] : point.commits);
       if (point) this.#observe(flight, point);
     }
-    if (!session.isInTransaction) this.#locking.delete(session);
+    if (!session.isInTransaction) this.open.locking.delete(session);
     if (!statement.text.startsWith("insert")) for (const table of tablesOf(statement)) this.readTables.add(table);
     return this.#pass(session, flight, true);
   }
 
   async #atCall(call: SeenCall, position: Position, faults: CallFaults): Promise<Passage> {
-    const [flight, place, isEffect] = [this.#flights.get(call), siteOf(call), call.noun !== null];
+    const [flight, place, isEffect] = [this.open.flights.get(call), siteOf(call), call.noun !== null];
     if (position === "before" || flight === undefined) return this.#beforeCall(call, faults);
     this.#polls.disturb();
     this.#noteStep(flight, place);
@@ -298,7 +249,7 @@ export class Gate implements Disposable {
     step?: Omit<TimedStep, "afterMs">,
     outline?: string,
   ): Promise<Action> {
-    const statement = this.#numbered(name);
+    const statement = this.#breakpoints.count(name);
     const timed = step && {
       ...step,
       isOfWorker: typeof process === "string",
@@ -308,8 +259,8 @@ export class Gate implements Disposable {
       this.timeline.push(timed);
       this.touch();
     }
-    const flight = { process, at: performance.now(), statement, outline: this.#numbered(outline), timed };
-    this.#flights.set(source, flight);
+    const flight = { process, at: performance.now(), statement, outline: this.#breakpoints.count(outline), timed };
+    this.open.flights.set(source, flight);
     return this.#pass(source, flight, false);
   }
 
@@ -322,15 +273,7 @@ export class Gate implements Disposable {
   /** Only its result has shown that it is housekeeping. A command of Redis shares its name with those of the work. */
   #takeBack({ statement, timed }: Flight, isCommand = false): void {
     if (timed) timed.isHousekeeping = true;
-    if (isCommand && statement && this.#counts.get(statement.name) === statement.nth)
-      this.#counts.set(statement.name, statement.nth - 1);
-  }
-
-  #numbered(name: string | undefined): Numbered | undefined {
-    if (name === undefined) return undefined;
-    const nth = (this.#counts.get(name) ?? 0) + 1;
-    this.#counts.set(name, nth);
-    return { name, nth };
+    if (isCommand && statement) this.#breakpoints.uncount(statement);
   }
 
   async #pass(
@@ -338,21 +281,19 @@ export class Gate implements Disposable {
     { statement, outline, process }: Flight,
     isAfter: boolean,
   ): Promise<Action> {
-    const breakpoint = this.#breakpoint;
-    const isDue = breakpoint?.isAfter === isAfter && isSamePoint(breakpoint.at, { statement, outline });
+    const breakpoint = this.#breakpoints.hitBy({ statement, outline }, isAfter);
     let action: Action = "go";
-    if (breakpoint && isDue) {
-      this.#breakpoint = undefined;
-      this.#held.add(source);
+    if (breakpoint) {
+      this.open.held.add(source);
       action = await (breakpoint.at.isLate
         ? this.job.heldDuring(() => breakpoint.onHit(process))
         : breakpoint.onHit(process));
-      this.#held.delete(source);
+      this.open.held.delete(source);
       this.#polls.disturb();
       this.touch();
     }
     const isAnswered = action === "go" || action === "decline" || action === "throttle";
-    if (isAfter || !isAnswered) this.#flights.delete(source);
+    if (isAfter || !isAnswered) this.open.flights.delete(source);
     return action;
   }
 
@@ -361,23 +302,8 @@ export class Gate implements Disposable {
     this.touch();
   }
 
-  #observe({ statement, outline, process }: Flight, point: ObservedStep): void {
-    if (statement === undefined) {
-      if (point.commits) this.#claims.set(process, point.commits);
-      return;
-    }
-    const claimed = this.#claims.get(process);
-    const isLate = this.#requests === 0 || this.job.worker !== undefined || this.#consumers.has(process);
-    // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
-    if (statement.name.endsWith(OF_QUEUE) && !this.observed.some(({ at }) => at.isLate)) return;
-    const { kind, place } = point.at;
-    const alike = this.observed.filter(
-      ({ at }) => at.kind === kind && at.place === place && Boolean(at.isLate) === isLate,
-    );
-    this.observed.push({
-      ...point,
-      ...(isLate && claimed && { claimed }),
-      at: { ...point.at, statement, ...(outline && { outline }), nth: alike.length + 1, ...(isLate && { isLate }) },
-    });
+  #observe(flight: Flight, step: ObservedStep): void {
+    const isLate = this.#requests === 0 || this.job.worker !== undefined || this.#consumers.has(flight.process);
+    this.#log.add(flight, step, isLate);
   }
 }

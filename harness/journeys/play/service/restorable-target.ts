@@ -17,8 +17,10 @@ import { type ChangedRow, type Checkpoint, changedRows } from "../state/checkpoi
 import { Deadlines } from "../state/deadlines.ts";
 import { Expiries } from "../state/expiries.ts";
 import { maskedChanges } from "../state/masked-changes.ts";
-import { type TimeShift, withShiftedTimes } from "../state/stored-times.ts";
+import { shiftedStates, withSkippedIds } from "../state/shifted-states.ts";
+import type { TimeShift } from "../state/stored-times.ts";
 import { openStores } from "./open-stores.ts";
+import { Restarts } from "./restarts.ts";
 import { StartWrites } from "./start-writes.ts";
 import { UserRights } from "./user-rights.ts";
 
@@ -30,11 +32,6 @@ export const POLL_MS_MAX = 3_000;
 const OBSERVE_MS = { least: 1_200, most: 2_400 };
 /** Limit for work that never stops. */
 const SETTLE_MS = 5_000;
-/** A later time is a date that the service has computed, and no lease. */
-const LEASE_MS_MAX = 25 * 3_600_000;
-/** Limit for a worker to ask for a job again after its start. */
-const WORKER_START_MS = 20_000;
-const SKIPPED_IDS = 1_000n;
 
 export interface RestoreOptions {
   /** The service keeps state in its memory. */
@@ -52,6 +49,7 @@ export class RestorableTarget implements AsyncDisposable {
   readonly startWrites = new StartWrites();
   readonly strays = new StrayWrites();
   readonly gate: Gate;
+  readonly restarts: Restarts;
   /** The environments of a journey share it. */
   noise: Noise;
   /** Neither a restart nor a new recording has made each route play clean. */
@@ -101,6 +99,7 @@ export class RestorableTarget implements AsyncDisposable {
     this.first = first;
     this.#deadlines = new Deadlines(first.atMs);
     this.gate = new Gate(stage.running, this.polls);
+    this.restarts = new Restarts(() => this.#stage.running, this.gate, this.polls, rights);
     // A race may end a process too, and its client then has no response.
     this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
   }
@@ -126,7 +125,7 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   /** Learns the polls, and what changes without a request. Resolves to the latter. */
-  async listen(): Promise<readonly string[]> {
+  async observeIdle(): Promise<readonly string[]> {
     const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
       const before = await this.checkpoint();
       await wait();
@@ -173,7 +172,7 @@ export class RestorableTarget implements AsyncDisposable {
     const write = async (): Promise<Checkpoint> => {
       await this.strays.beforeRestore();
       const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
-      const states = this.#shifted(checkpoint, this.first, seconds);
+      const states = shiftedStates(checkpoint, this.first, seconds, this.namedTimes);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
       this.#deadlines.forgetAges();
       this.polls.forgetWrites();
@@ -185,7 +184,7 @@ export class RestorableTarget implements AsyncDisposable {
     // A transaction that the service has left open keeps its locks until the restart. The second write tells any other error.
     const restored = options.restarts ? null : await this.gate.paused(0, write).catch(() => null);
     if (restored !== null) return restored;
-    await this.restart(write);
+    await this.restarts.all(write);
     return this.gate.paused(QUIET_MS, write);
   }
 
@@ -193,7 +192,7 @@ export class RestorableTarget implements AsyncDisposable {
   async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
     const write = async (): Promise<void> => {
       const now = await this.checkpoint();
-      const states = this.#shifted(now, since, -Math.ceil(ms / 1000), mayMove);
+      const states = shiftedStates(now, since, -Math.ceil(ms / 1000), this.namedTimes, mayMove);
       await this.#write(states);
       this.#deadlines.noteAges(changedRows(now, { ...now, states }));
     };
@@ -201,7 +200,10 @@ export class RestorableTarget implements AsyncDisposable {
     await this.gate.paused(QUIET_MS, write).catch(() => undefined);
     this.polls.wrote([ANY_TABLE]);
     this.polls.disturb();
-    if (wakesQueues && this.gate.hasQueue && (await this.jobs.areNear())) await this.#wakeQueues();
+    if (wakesQueues && this.gate.hasQueue && (await this.jobs.areNear())) {
+      await this.restarts.queueWorkers();
+      await this.jobs.untilNone();
+    }
   }
 
   /** Call it when a killed process is about to start again. */
@@ -220,14 +222,7 @@ export class RestorableTarget implements AsyncDisposable {
 
   /** Restarts the workers and the last replica. The first one may hold sessions, so it restarts only with `mayBeFirst`. */
   async restartSpare(mayBeFirst: boolean): Promise<void> {
-    const { urls, controls, workers } = this.#stage.running;
-    const replicas = urls.length > 1 || mayBeFirst ? [urls.length - 1] : [];
-    const names = workers?.all.map(({ name }) => name) ?? [];
-    await this.#starting(async () => {
-      await settleAll([...replicas.map((one) => controls.kill?.(one)), ...names.map((name) => workers?.kill(name))]);
-      for (const replica of replicas) await controls.restart?.(replica);
-      await settleAll(names.map((name) => workers?.untilBack(name)));
-    });
+    await this.restarts.spare(mayBeFirst);
     await this.settle(QUIET_MS);
   }
 
@@ -256,7 +251,7 @@ export class RestorableTarget implements AsyncDisposable {
 
   /** A statement waits for a lock. */
   async isBlocked(): Promise<boolean> {
-    for (const { pid, database } of this.gate.sessionsAtWork)
+    for (const { pid, database } of this.gate.open.sessionsAtWork)
       if (pid !== null && (await this.#locks.blockersOf(pid, database)).length > 0) return true;
     return false;
   }
@@ -274,63 +269,7 @@ export class RestorableTarget implements AsyncDisposable {
     return maskedChanges(from, to, { ...masks, isLeftOut });
   }
 
-  /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
-  async #wakeQueues(): Promise<void> {
-    const { workers } = this.#stage.running;
-    const names = workers?.all.map(({ name }) => name) ?? [];
-    await this.#starting(async () => {
-      if (names.length === 0) return this.restart(async () => undefined);
-      await settleAll(names.map((name) => workers?.kill(name)));
-      const before = this.gate.waitsForJobs;
-      await settleAll(names.map((name) => workers?.untilBack(name)));
-      await until(() => this.gate.waitsForJobs > before, WORKER_START_MS);
-    });
-    await this.jobs.untilNone();
-  }
-
-  /** A service may read its stores into memory when it starts, so they are written first. */
-  async restart(meanwhile: () => Promise<unknown>): Promise<void> {
-    const { urls, controls, workers } = this.#stage.running;
-    const names = workers?.all.map(({ name }) => name) ?? [];
-    await this.#starting(async () => {
-      await settleAll([
-        ...urls.map((_, replica) => controls.kill?.(replica)),
-        ...names.map((name) => workers?.kill(name)),
-      ]);
-      await meanwhile();
-      // The schema exists, so they start together. One that collides with another is started again.
-      await settleAll([
-        ...urls.map((_, replica) => controls.restart?.(replica)),
-        ...names.map((name) => workers?.untilBack(name)),
-      ]);
-    });
-  }
-
-  async #starting(work: () => Promise<void>): Promise<void> {
-    await this.rights.setStarting(true);
-    await this.gate.asking(work);
-    this.polls.noteStart();
-    await this.rights.setStarting(false);
-  }
-
-  #shifted(
-    { states, atMs }: Checkpoint,
-    since: Checkpoint,
-    seconds: number,
-    mayMove: TimeShift["moves"] = () => true,
-  ): readonly StoreState[] {
-    const moves = (ms: number, site: string): boolean =>
-      Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) && !this.namedTimes.has(ms) && mayMove(ms, site);
-    return states.map((state, at) =>
-      withShiftedTimes(state, { seconds, since: since.states[at], isDeep: seconds < 0, moves }),
-    );
-  }
-
   async #write(states: readonly StoreState[]): Promise<void> {
     await settleAll(states.map((state, at) => this.#opened.stores[at]?.write(state)));
   }
-}
-
-function withSkippedIds(state: StoreState): StoreState {
-  return { ...state, counters: new Map([...state.counters].map(([name, next]) => [name, next + SKIPPED_IDS])) };
 }

@@ -11,7 +11,7 @@ import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { Process } from "../background/job-pace.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 import { outlastJob, retryAfterDecline } from "../follow-up/final-failures.ts";
-import type { Action, Breakpoint } from "../gate/gate.ts";
+import type { Action, Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
 

@@ -63,7 +63,7 @@ export async function afterCrash({ run: { plays, name }, request }: JourneyRoute
   const { target, tools } = plays;
   const play = new Play(plays, sequenceTrial("clean", []), await target.restore(request.after));
   let recovered = play.base;
-  await target.restart(async () => {
+  await target.restarts.all(async () => {
     await sleep(WAL_FLUSH_MS);
     await tools.faults.around({ fault: "database-crash" }, play.trial.namesOf(play.memberOf(name)), () =>
       sleep(CRASH_DETECTION_MS),

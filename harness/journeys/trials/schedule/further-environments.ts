@@ -87,7 +87,7 @@ export class FurtherEnvironments {
     const first = this.#first;
     await using target = await RestorableTarget.open(tools.stage);
     using traces = new TrialTraces(tools.stage);
-    await target.listen();
+    await target.observeIdle();
     traces.endIdleTime();
     const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
     const routes = await journey.follow(first, this.#isQuick);

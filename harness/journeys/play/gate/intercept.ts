@@ -1,0 +1,40 @@
+/** Hooks into the database proxies and the mocks, so that each statement and outgoing call waits for a handler. */
+import type { CallFaults, Passage } from "../../../environment/dependencies/call-faults.ts";
+import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import type { HeldSession, StepResult } from "../../../store-proxy/held-session.ts";
+import { type Decision, type Passing, type Position, StatementWatch } from "../../../store-proxy/statement-watch.ts";
+import type { Process } from "../background/job-pace.ts";
+import type { Action } from "./breakpoints.ts";
+
+interface Interceptor {
+  beforeStatement(passing: Passing, process: Process): Promise<Action>;
+  afterStatement(passing: Passing, result: StepResult): Promise<Action>;
+  statementFailed(session: HeldSession): void;
+  atCall(call: SeenCall, position: Position, faults: CallFaults): Promise<Passage>;
+}
+
+/** Returns the function that stops intercepting. */
+export function intercept(running: RunningTarget, interceptor: Interceptor): () => void {
+  const { storeProxies, workers, dependencies, processor } = running;
+  const ofWorkers = (workers?.all ?? []).flatMap(({ name, proxy }) => (proxy ? { name, proxy } : []));
+  const processOf = ({ replica }: Passing): Process => ofWorkers[replica - storeProxies.length]?.name ?? replica;
+  const stop = new StatementWatch([...storeProxies, ...ofWorkers.map(({ proxy }) => proxy)], {
+    ownerOf: () => null,
+    likelyOwnerOf: () => null,
+    holdsBackground: true,
+    decide: async (passing, _, result): Promise<Decision> => {
+      const action = await (result
+        ? interceptor.afterStatement(passing, result)
+        : interceptor.beforeStatement(passing, processOf(passing)));
+      return action === "go" || action === "cut" || action === "deadlock" ? action : "refuse";
+    },
+    failed: ({ step }) => interceptor.statementFailed(step.session),
+  }).begin();
+  const faults = dependencies?.faults ?? processor?.faults;
+  if (faults) faults.decide = (call, position) => interceptor.atCall(call, position, faults);
+  return () => {
+    stop();
+    if (faults) faults.decide = undefined;
+  };
+}

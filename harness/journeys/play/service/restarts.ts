@@ -1,0 +1,74 @@
+/** Kills and restarts the replicas and workers of the service between or during plays. */
+import { settleAll } from "../../../core/settle-all.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import { until } from "../../../environment/until.ts";
+import type { Polls } from "../background/polls.ts";
+import type { Gate } from "../gate/gate.ts";
+import type { UserRights } from "./user-rights.ts";
+
+/** How long a restarted worker may take to ask its queue for a job. */
+const WORKER_START_MS = 20_000;
+
+export class Restarts {
+  readonly #running: () => RunningTarget;
+  readonly #gate: Gate;
+  readonly #polls: Polls;
+  readonly #rights: UserRights;
+
+  constructor(running: () => RunningTarget, gate: Gate, polls: Polls, rights: UserRights) {
+    this.#running = running;
+    this.#gate = gate;
+    this.#polls = polls;
+    this.#rights = rights;
+  }
+
+  /** Restarts the workers and the last replica. A single replica restarts only with `mayBeFirst`. */
+  async spare(mayBeFirst: boolean): Promise<void> {
+    const { urls, controls, workers } = this.#running();
+    const replicas = urls.length > 1 || mayBeFirst ? [urls.length - 1] : [];
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      await settleAll([...replicas.map((one) => controls.kill?.(one)), ...names.map((name) => workers?.kill(name))]);
+      for (const replica of replicas) await controls.restart?.(replica);
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+    });
+  }
+
+  /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
+  async queueWorkers(): Promise<void> {
+    const { workers } = this.#running();
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      if (names.length === 0) return this.all(async () => undefined);
+      await settleAll(names.map((name) => workers?.kill(name)));
+      const before = this.#gate.waitsForJobs;
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+      await until(() => this.#gate.waitsForJobs > before, WORKER_START_MS);
+    });
+  }
+
+  /** A service may read its stores into memory when it starts, so they are written first. */
+  async all(meanwhile: () => Promise<unknown>): Promise<void> {
+    const { urls, controls, workers } = this.#running();
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.#starting(async () => {
+      await settleAll([
+        ...urls.map((_, replica) => controls.kill?.(replica)),
+        ...names.map((name) => workers?.kill(name)),
+      ]);
+      await meanwhile();
+      // The schema exists, so they start together. One that collides with another is started again.
+      await settleAll([
+        ...urls.map((_, replica) => controls.restart?.(replica)),
+        ...names.map((name) => workers?.untilBack(name)),
+      ]);
+    });
+  }
+
+  async #starting(work: () => Promise<void>): Promise<void> {
+    await this.#rights.setStarting(true);
+    await this.#gate.asking(work);
+    this.#polls.noteStart();
+    await this.#rights.setStarting(false);
+  }
+}

@@ -1,0 +1,27 @@
+/** Shifts the timestamps or the id counters of a checkpoint before it is written back to the stores. */
+import type { StoreState } from "../../../model/run/store-state.ts";
+import type { Checkpoint } from "./checkpoint.ts";
+import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
+
+/** A timestamp further from now than this is taken for a business date, and not for the end of a lease. */
+const LEASE_MS_MAX = 25 * 3_600_000;
+const SKIPPED_IDS = 1_000n;
+
+/** Adds `seconds` to the timestamps that were stored after the checkpoint `since`, except those in `namedTimes`. */
+export function shiftedStates(
+  { states, atMs }: Checkpoint,
+  since: Checkpoint,
+  seconds: number,
+  namedTimes: ReadonlySet<number>,
+  mayMove: TimeShift["moves"] = () => true,
+): readonly StoreState[] {
+  const moves = (ms: number, site: string): boolean =>
+    Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) && !namedTimes.has(ms) && mayMove(ms, site);
+  return states.map((state, at) =>
+    withShiftedTimes(state, { seconds, since: since.states[at], isDeep: seconds < 0, moves }),
+  );
+}
+
+export function withSkippedIds(state: StoreState): StoreState {
+  return { ...state, counters: new Map([...state.counters].map(([name, next]) => [name, next + SKIPPED_IDS])) };
+}
