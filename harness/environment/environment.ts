@@ -129,6 +129,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     ...alreadyRunning(file),
     databases: urlsOf(servers.databases),
     names: withUrlParts(namesOf(servers)),
+    databaseBackend: options.database,
     ownServers: servers.databases.flatMap(({ name, server }) => (server.isShared ? [] : name)),
     ...(stack && { unknownStores: unknownStoresIn(stack.plan), containerFiles: stack.files() }),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),

@@ -6,6 +6,7 @@ import type { LinkState } from "../model/run/scenario.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { Restart } from "../probes/tables/emptied-tables.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
+import type { Backend } from "./backend.ts";
 import type { Broker } from "./broker/broker.ts";
 import type { Commands } from "./commands.ts";
 import type { ContainerFiles } from "./compose/container-files.ts";
@@ -46,6 +47,8 @@ export interface RunningTarget {
   readonly databases: Readonly<Record<string, string>>;
   /** The names of those whose whole server ends with the run. */
   readonly ownServers?: readonly string[];
+  /** What `--database` has chosen. */
+  readonly databaseBackend?: Backend | undefined;
   /** Only for a compose stack. */
   readonly containerFiles?: ContainerFiles;
   /** The services of a compose stack that look like stores of other kinds, such as MongoDB. */

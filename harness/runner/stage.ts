@@ -6,6 +6,7 @@ import type { RelatedGroup } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
 import type { RouteJudge } from "../model/run/route-judge.ts";
 import type { Step } from "../model/run/scenario.ts";
+import type { SuiteLinker } from "../model/run/suite-requests.ts";
 import type { TrialIdentity } from "../model/run/trial-identity.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -41,6 +42,8 @@ export interface Stage extends StageParts {
   runJourneys?(step: Extract<Step, { do: "related" }>, tools: { readonly stage: Stage }): Promise<void>;
   /** What its trials may ask the judge. */
   readonly routeJudge?: RouteJudge;
+  /** Loads the part of `recordings/` that the replay of a suite needs. */
+  readonly loadSuiteLinker?: () => Promise<SuiteLinker>;
   /** Starts one more environment, and stops it after the work. Left out if two environments would share something. */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
   /** For such an environment. It keeps its ids apart from those of the first one, which runs the same scenario. */

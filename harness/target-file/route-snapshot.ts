@@ -23,6 +23,8 @@ import { YamlSource } from "./text/yaml-source.ts";
 
 const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords)];
 const LOGS_KEY = /^\s*logs\s*$/i;
+export const NOT_REPLAYED_KEY = /^\s*not[\s_-]*replayed\s*$/i;
+const ROUTE = /^\s*[a-z-]+\s+\//i;
 const EXAMPLE = "such as `POST /orders: once`";
 
 interface Snapshot {
@@ -31,6 +33,8 @@ interface Snapshot {
   readonly saved: Record<string, readonly RepeatEffect[]>;
   /** Left out by earlier releases. */
   logs?: readonly string[];
+  /** Only for a suite: the routes with a request that does not replay. */
+  notReplayed?: readonly string[];
   /** Each begins with the number of its line. */
   readonly problems: string[];
 }
@@ -45,9 +49,9 @@ export function withSnapshots(file: TargetFile, directory: string): { file: Targ
     try {
       const text = snapshotTextAt(resolve(directory, shown));
       if (text === undefined) return [name, one];
-      const { answers, saved, logs, problems } = parseSnapshot(text);
+      const { answers, problems, ...lists } = parseSnapshot(text);
       mistakes.push(...problems.map((problem) => ({ path, problem: `${shown}:${problem}` })));
-      return [name, { ...one, routes: { ...answers, ...one.routes }, saved, ...(logs && { logs }) }];
+      return [name, { ...one, routes: { ...answers, ...one.routes }, ...lists }];
     } catch (error) {
       mistakes.push({ path, problem: `${shown}: ${messageOf(error)}` });
       return [name, one];
@@ -73,7 +77,9 @@ export function parseSnapshot(text: string): Snapshot {
   for (const [key, value] of Object.entries(lines)) {
     const problem = LOGS_KEY.test(key)
       ? addLogs(snapshot, value)
-      : addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
+      : NOT_REPLAYED_KEY.test(key)
+        ? addNotReplayed(snapshot, value)
+        : addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
     if (problem) problems.push(`${source.positionOf([key], true).line}: ${problem}`);
   }
   return snapshot;
@@ -89,9 +95,20 @@ function addLogs(snapshot: Snapshot, value: unknown): string | undefined {
   return undefined;
 }
 
+/** The reasons are for the reader, so a plain list of routes is valid too. Returns what is wrong. */
+function addNotReplayed(snapshot: Snapshot, value: unknown): string | undefined {
+  const routes = [value ?? []].flat().flatMap((one) => (isMap(one) ? Object.keys(one) : String(one)));
+  snapshot.notReplayed = [...(snapshot.notReplayed ?? []), ...routes];
+  const wrong = routes.find((route) => !ROUTE.test(route));
+  return (
+    wrong &&
+    `found ${JSON.stringify(wrong)} under \`not replayed\`, expected a route and a reason, such as \`POST /refunds: it needs a provider\``
+  );
+}
+
 /** Returns what is wrong with the line. */
 function addLine({ answers, saved }: Snapshot, route: string, value: unknown): string | undefined {
-  if (!/^\s*[a-z-]+\s+\//i.test(route))
+  if (!ROUTE.test(route))
     return `found ${JSON.stringify(route)}, expected \`logs\`, or a method and a path, ${EXAMPLE}`;
   const words = [value].flat().map((one) =>
     (typeof one === "string" ? one : "")

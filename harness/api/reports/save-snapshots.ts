@@ -14,6 +14,7 @@ import { type JourneyFile, plainRoute, snapshotNameOf } from "../../model/target
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { snapshotTextAt } from "../../target-file/route-snapshot.ts";
+import { withUnreplayed } from "../../target-file/unreplayed-routes.ts";
 import { type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import { shownPath } from "./shown-path.ts";
 
@@ -47,7 +48,9 @@ export async function saveSnapshots(
     // A part of the routes would leave out some logs of a snapshot that has had notes for them.
     const isWhole = own.length > 0 && (extent !== "some" || isFirst);
     const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
-    const text = updatedSnapshot(old, seen, extent === "only" && own.length > 0, logs);
+    const isComplete = extent === "only" && own.length > 0;
+    const gaps = own.flatMap(({ facts }) => facts.notReplayed ?? []);
+    const text = withUnreplayed(updatedSnapshot(old, seen, isComplete, logs), gaps, isComplete);
     if (text !== old) await write(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
     const unsafe = new Set(own.flatMap(({ facts }) => (facts.wasSafe ? facts.route : [])));
@@ -55,6 +58,9 @@ export async function saveSnapshots(
       text === old
         ? `${shownPath(path)} is unchanged`
         : `wrote ${shownPath(path)} with what a repeat does on ${counted(length, "route")}: review and commit it`,
+      ...(gaps.length > 0
+        ? [`it lists ${counted(gaps.length, "route")} under \`not replayed\`, each with its reason`]
+        : []),
       ...(logs?.length
         ? [`it lists ${logs.join(", ")} as logs, by their names: remove each that holds an effect`]
         : []),

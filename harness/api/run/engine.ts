@@ -264,6 +264,7 @@ function stageMaker(
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
     runJourneys: (step, tools: TrialTools) => runJourneys(step, tools, started?.takeRecording()),
     routeJudge,
+    loadSuiteLinker: async () => (await import("../../recordings/suite/suite-linker.ts")).suiteLinker,
   });
 }
 

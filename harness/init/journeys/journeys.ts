@@ -21,8 +21,8 @@ import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
-import { type Proof, provedEitherWay } from "./suites.ts";
-import { type Look, provedForRun } from "./test-for-run.ts";
+import { provedEitherWay, withLikelyKind } from "./suites.ts";
+import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
 
 /** `untested`: recorded routes that no journey has. */
@@ -39,9 +39,15 @@ export async function initJourneys(
   let requests = 0;
   // Each test expects a fresh database.
   for (const name of journeys) {
-    proof = await provedEitherWay(proof.given, name, session, proved).catch(async (error: unknown) => {
-      throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
-    });
+    proof = await provedEitherWay(proof.given, name, session, { asTest: proved, lookAt }).catch(
+      async (error: unknown) => {
+        if (!(error instanceof Failure)) throw error;
+        throw await output.failure(error, withLikelyKind(first, name, session, error), {
+          candidates: [],
+          notes: known,
+        });
+      },
+    );
     requests += proof.requests;
     notes.push(...proof.notes);
   }

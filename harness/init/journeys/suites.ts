@@ -1,10 +1,12 @@
 /** Finds out whether `--record-command` names a suite of in-process tests, and saves its requests. */
+
+import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { readyPathsIn } from "../../detect/source/routes.ts";
-import { trafficTo } from "../../detect/traffic.ts";
-import { SuiteDatabase } from "../../journeys/record/suite/database/suite-database.ts";
-import { NoRequests, runSuite } from "../../journeys/record/suite/run-suite.ts";
+import { EMBEDDED } from "../../environment/backend.ts";
+import { withSuiteDatabase } from "../../journeys/record/suite/database/server-choice.ts";
+import { runSuite } from "../../journeys/record/suite/run-suite.ts";
 import { SavedHarvest } from "../../journeys/record/suite/saved-harvest.ts";
+import { NoRequests, SuiteFailure } from "../../journeys/record/suite/suite-failure.ts";
 import { testFilesIn, usesInProcessClient } from "../../journeys/record/suite/test-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";
@@ -12,81 +14,114 @@ import { withStart } from "../operations/trial.ts";
 import { onPostgres } from "../project/stacks/django-settings.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { readyRequest } from "../proposal/ready.ts";
+import { isDraft } from "../proposal/target-text.ts";
 import { causesOf } from "../recovery/lead.ts";
 import type { Session } from "../session.ts";
 import { singleStart } from "../start/single-start.ts";
+import type { Look, Proof } from "./test-for-run.ts";
 import { FailedTest } from "./test-run.ts";
 
-export interface Proof {
-  readonly given: Given;
-  readonly requests: number;
-  readonly notes: readonly string[];
-  /** The SQLite file of the service. */
-  readonly on?: string;
+/** The two ways to prove a command. Each resolves to the target file that works. */
+interface Provers {
+  /** Runs the command as a test that sends its requests to the running service. */
+  asTest(given: Given, name: string, session: Session): Promise<Proof>;
+  /** Prepares a look at the started service, which finds its health route and its database. */
+  lookAt(given: Given, session: Session): Look;
 }
 
-type Prove = (given: Given, name: string, session: Session) => Promise<Proof>;
+type Kind = "command" | "suite";
 
 const TEST_RUNNER = /\b(pytest|unittest|jest|vitest|mocha|tap|ava|tox)\b|[ -]test\b(?![/.])/;
+/** What a test says if it expects a running service, and finds none. */
+const LACKS_SERVICE =
+  /IDEMPROOF_URL|BASE_URL|API_URL|Invalid URL|parse URL|fetch failed|MissingSchema|Connect(ion)?Error\b|ECONNREFUSED(?!.*:(5432|3306|6379))/;
 
-/** The files only say which way is tried first. `asTest`: as a test that sends its requests to the running service. */
-export async function provedEitherWay(given: Given, name: string, session: Session, asTest: Prove): Promise<Proof> {
-  const { command, suite, ...others } = mapIn(given.journeys, [name]);
-  if (suite !== undefined) return asSuite(given, name, session);
-  const start = mapIn(given.place, ["start"]);
-  const isOpen = valueIn(given.own, ["journeys", name]) === undefined && Object.keys(others).length === 0;
-  const mayBeSuite = isOpen && start["sandbox"] !== undefined && start["compose"] === undefined;
-  const files = mayBeSuite ? testFilesIn(session.files.directory) : [];
-  if (!usesInProcessClient(files)) return asTest(given, name, session);
-  const trySuite = () =>
-    asSuite({ ...given, journeys: { ...given.journeys, [name]: { suite: command } } }, name, session);
-  const tryTest = () => asTest(given, name, session);
-  const namesUrl = [String(command), ...files.map(({ text }) => text)].some((text) => text.includes("IDEMPROOF_URL"));
-  const isRunner = TEST_RUNNER.test(String(command));
-  const [first, second] = isRunner && !namesUrl ? [trySuite, tryTest] : [tryTest, trySuite];
+/** Tries the more likely kind first, and the other kind only if the first try suggests it. */
+export async function provedEitherWay(given: Given, name: string, session: Session, provers: Provers): Promise<Proof> {
+  const [first, second] = kindsOf(given, name, session);
+  const prove = (kind: Kind) =>
+    (kind === "suite" ? asSuite : provers.asTest)(withKind(given, name, kind), name, session, provers);
   try {
-    return await first();
+    return await prove(first);
   } catch (error) {
-    if (!sentNothing(error)) throw error;
-    const isOfSuite = (one: unknown) => one instanceof NoRequests === isRunner;
-    return second().catch((next: unknown) => Promise.reject(sentNothing(next) && isOfSuite(error) ? error : next));
+    if (second === undefined || !suggestsOtherKind(error)) throw error;
+    const isOfSuite = (one: unknown) => isSuiteFailure(one) === TEST_RUNNER.test(commandOf(given, name));
+    return prove(second).catch((next: unknown) =>
+      Promise.reject(suggestsOtherKind(next) && isOfSuite(error) ? error : next),
+    );
   }
 }
 
-function sentNothing(error: unknown): boolean {
-  const isSilent = (one: unknown) =>
-    one instanceof NoRequests || (one instanceof FailedTest && one.requests.length === 0);
-  return error instanceof Failure && causesOf(error).some(isSilent);
+/** For the draft that a failure leaves: the journey gets the kind whose error the user sees. */
+export function withLikelyKind(given: Given, name: string, session: Session, failure: Failure): Given {
+  const isOfTest = causesOf(failure).some((one) => one instanceof FailedTest);
+  return withKind(
+    given,
+    name,
+    isSuiteFailure(failure) ? "suite" : isOfTest ? "command" : kindsOf(given, name, session)[0],
+  );
 }
 
-/** `init` gives a Django project SQLite if it lists no other driver, and a suite needs PostgreSQL. */
-async function asSuite(given: Given, name: string, session: Session): Promise<Proof> {
+/** In a draft, the kind is a guess of an earlier `init`. In any other file it is the choice of the user. */
+function kindsOf(given: Given, name: string, { files, output }: Session): readonly [Kind, Kind?] {
+  const { suite, file, port, urlVariable } = mapIn(given.journeys, [name]);
+  const start = mapIn(given.place, ["start"]);
+  const isChosen = valueIn(given.own, ["journeys", name]) !== undefined && !isDraft(output.ownText ?? "");
+  if (suite !== undefined) return isChosen ? ["suite"] : ["suite", "command"];
+  if (isChosen || (file ?? port ?? urlVariable ?? start["compose"]) !== undefined || start["sandbox"] === undefined)
+    return ["command"];
+  const [command, tests] = [commandOf(given, name), testFilesIn(files.directory)];
+  if (!usesInProcessClient(tests)) return ["command"];
+  const namesUrl = [command, ...tests.map(({ text }) => text)].some((text) => text.includes("IDEMPROOF_URL"));
+  return TEST_RUNNER.test(command) && !namesUrl ? ["suite", "command"] : ["command", "suite"];
+}
+
+function commandOf({ journeys }: Given, name: string): string {
+  return String(valueIn(journeys, [name, "suite"]) ?? valueIn(journeys, [name, "command"]));
+}
+
+function withKind(given: Given, name: string, kind: Kind): Given {
+  const { command, suite, ...others } = mapIn(given.journeys, [name]);
+  if ((suite ?? command) === undefined) return given;
+  return { ...given, journeys: { ...given.journeys, [name]: { [kind]: suite ?? command, ...others } } };
+}
+
+function isSuiteFailure(error: unknown): boolean {
+  return causesOf(error).some((one) => one instanceof SuiteFailure);
+}
+
+function suggestsOtherKind(error: unknown): boolean {
+  return causesOf(error).some((one) =>
+    one instanceof NoRequests
+      ? !one.log || LACKS_SERVICE.test(one.log)
+      : one instanceof FailedTest && one.requests.length === 0,
+  );
+}
+
+/** `init` gives a Django project SQLite if it lists no other driver. But only on PostgreSQL can a test's rows be read. */
+async function asSuite(given: Given, name: string, session: Session, provers: Provers): Promise<Proof> {
   const files = mapIn(given.place, ["start", "files"]);
   const moved = Object.entries(files).map(([path, text]) => [path, onPostgres(String(text))] as const);
-  if (moved.every(([path, text]) => text === files[path])) return harvested(given, name, session);
-  return harvested(withStart(given, { files: Object.fromEntries(moved) }), name, session).catch((error: unknown) => {
-    if (!(error instanceof Failure && /No module named '?psycopg/.test(`${error.log} ${error.message}`))) throw error;
-    const fix = "install psycopg (or psycopg2) beside its other packages";
-    throw new NoRequests(
-      "usage",
-      `journeys.${name}: a suite needs PostgreSQL, and this project has only SQLite: ${fix}`,
-    );
+  const harvest = (one: Given) => harvested(one, name, session, provers);
+  if (moved.every(([path, text]) => text === files[path])) return harvest(given);
+  return harvest(withStart(given, { files: Object.fromEntries(moved) })).catch((error: unknown) => {
+    if (!(error instanceof Failure && /psycopg/.test(`${error.log} ${error.message}`))) throw error;
+    return harvest(given);
   });
 }
 
-async function harvested(given: Given, name: string, session: Session): Promise<Proof> {
+function harvested(given: Given, name: string, session: Session, { lookAt }: Provers): Promise<Proof> {
   const { alone, environment } = singleStart(given, session);
-  const target = journeyTarget(alone);
-  using database = new SuiteDatabase();
-  return await firstLook(target, { ...environment, ...database.options }, async (running, signal, progress) => {
-    const found = environment.takesAnyResponse
-      ? await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(session.files))
-      : {};
-    progress.step(`running the suite ${name}`);
-    const harvest = await runSuite(name, { target, running, database, signal, tell: progress.step });
-    await new SavedHarvest(target, name).write(harvest);
-    const proved = withStart({ ...given, isInstalled: true }, { ...found });
-    return { given: proved, requests: harvest.requests, notes: harvest.notes };
-  });
+  const [target, look] = [journeyTarget(alone), lookAt(given, session)];
+  const logCopy = join(target.directory, ".idemproof", "suites", `${encodeURIComponent(name)}.log`);
+  return withSuiteDatabase(environment.database ?? EMBEDDED, (database) =>
+    firstLook(target, { ...environment, ...database.options }, async (running, signal, progress) => {
+      // This comes first, because the suite stops the service, and may add a database file of its own.
+      const proof = await look(running, signal, async () => []);
+      progress.step(`running the suite ${name}`);
+      const harvest = await runSuite(name, { target, running, database, signal, tell: progress.step, logCopy });
+      await new SavedHarvest(journeyTarget(proof.given), name).write(harvest);
+      return { ...proof, requests: harvest.requests, notes: [...proof.notes, ...harvest.notes] };
+    }),
+  );
 }

@@ -18,7 +18,14 @@ import { causesOf } from "../recovery/lead.ts";
 import type { Session } from "../session.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
 import { singleStart } from "../start/single-start.ts";
-import type { Proof } from "./suites.ts";
+
+export interface Proof {
+  readonly given: Given;
+  readonly requests: number;
+  readonly notes: readonly string[];
+  /** The SQLite file of the service. */
+  readonly on?: string;
+}
 
 /** `test` runs the test, and resolves to its requests. */
 export type Look = (

@@ -1,6 +1,6 @@
 /** Adds a proposal to the user's partial target file. The user's lines and comments stay. */
 import { isDeepStrictEqual } from "node:util";
-import { isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
+import { type Document, isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { valueIn } from "../../target-file/file-value.ts";
 
 /** Maps that `init` adds keys to. Every other value comes entirely from the user or entirely from `init`. */
@@ -15,6 +15,7 @@ export function completedText(own: string, proposed: string): string {
   const document = parseDocument(own, { merge: true });
   const additions = parseDocument(proposed);
   if (!isMap(document.contents) || !isMap(additions.contents)) return `${own.trim()}\n${proposed}`.trimStart();
+  renameKinds(document, additions.toJS());
   const [mine, theirs] = [document.toJS(), additions.toJS()];
   const add = (map: YAMLMap, more: YAMLMap, path: readonly string[]): boolean => {
     let hasGrown = false;
@@ -38,6 +39,16 @@ export function completedText(own: string, proposed: string): string {
   };
   add(document.contents, additions.contents, []);
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
+}
+
+/** A draft may have taken a suite for a smoke test, or the other way round. */
+function renameKinds(document: Document, proposed: unknown): void {
+  const kinds = ["command", "suite"];
+  for (const [name, journey] of Object.entries(valueIn(proposed, ["journeys"]) ?? {})) {
+    const [own, kind] = [document.getIn(["journeys", name]), kinds.find((one) => valueIn(journey, [one]))];
+    const key = isMap(own) && own.items.find((pair) => kinds.includes(nameOf(pair)))?.key;
+    if (kind && isScalar(key)) key.value = kind;
+  }
 }
 
 /** Before the first key that follows it in the proposal, so that the file reads from top to bottom. */

@@ -2,10 +2,11 @@
 
 import type { Failure } from "../../core/fail.ts";
 import { isErrorLine } from "../../environment/process/log-errors.ts";
+import { SuiteFailure } from "../../journeys/record/suite/suite-failure.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { upperName } from "../project/settings/env-values.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { outputOf } from "./lead.ts";
+import { causesOf, namesMissingTable, outputOf } from "./lead.ts";
 
 /** Such as `WARN OPENAI_API_KEY is not set`, and `no WEBHOOK_URL, so webhooks are disabled`. */
 const NOTICE =
@@ -32,5 +33,17 @@ export function namesAddition(failure: Failure, given: Given, plain: Pick<Given,
   return (
     addedTo("env").some((name) => namesVariable(errorsOf(failure), name)) ||
     addedTo("files").some((name) => outputOf(failure).includes(name))
+  );
+}
+
+/** A suite may take minutes. So it runs again only if its first error names a changed variable, or a missing table. */
+export function mayCureSuite(failure: Failure, before: Given, after: Given): boolean {
+  if (!causesOf(failure).some((one) => one instanceof SuiteFailure)) return true;
+  const isChanged = (...path: readonly string[]) =>
+    valueIn(before.place, ["start", ...path]) !== valueIn(after.place, ["start", ...path]);
+  const names = [before, after].flatMap(({ place }) => Object.keys(mapIn(place, ["start", "env"])));
+  return (
+    names.some((name) => isChanged("env", name) && namesVariable(outputOf(failure), name)) ||
+    (isChanged("migrate") && namesMissingTable(failure))
   );
 }

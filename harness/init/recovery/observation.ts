@@ -21,7 +21,7 @@ import { afterFirstError, errorLine, isSameError, isSetback } from "./first-erro
 import { keepsGivenValues } from "./given-values.ts";
 import { retractions } from "./guesses.ts";
 import { type Change, causesOf, changed, type Lead, outputOf, withVariables } from "./lead.ts";
-import { errorsOf, namesAddition, namesVariable } from "./named-cause.ts";
+import { errorsOf, mayCureSuite, namesAddition, namesVariable } from "./named-cause.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
@@ -110,7 +110,7 @@ async function withChanges<Result>(
       const draft = await readFile(output.path, "utf8").catch(() => "");
       const left = leads
         .flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })))
-        .filter((one) => keepsGivenValues(one.given));
+        .filter((one) => keepsGivenValues(one.given) && mayCureSuite(failure, given, one.given));
       if (open !== undefined && isRepaired(tried, open.failure, failure)) [firstFailure, titles] = [failure, []];
       open = {
         failure,

@@ -38,7 +38,9 @@ export function stretchesOf(target: RestorableTarget, all: readonly JourneyReque
     const hasAddedJob = () =>
       way !== "" && changedRows(before, settled).some((row) => row.table.isOwnQueue && !row.before);
     const hasWritten = changes.length > 0 && (!target.isEqual(target.changes(before, responded), []) || hasAddedJob());
-    const isLeader = one.routeInSuite !== undefined || (hasWritten && one.request.method !== "GET");
+    const isLeader =
+      one.inSuite?.sequence !== stretches.at(-1)?.[0]?.inSuite?.sequence ||
+      (hasWritten && one.request.method !== "GET");
     if (isLeader || stretches.length === 0) stretches.push([]);
     stretches.at(-1)?.push(one);
   }

@@ -41,8 +41,10 @@ export function requestsOf(
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return exchanges.map((one, index) => {
-    const route = one.routeInSuite ?? routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
-    const formerRoute = one.routeInSuite ?? withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
+    const route = one.inSuite?.route ?? routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
+    const formerRoute =
+      one.inSuite?.formerRoute ?? withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
+    const next = exchanges[index + 1];
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
     const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
@@ -60,13 +62,13 @@ export function requestsOf(
       name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
       route,
       formerRoute,
-      formerName: one.routeInSuite ?? routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
+      formerName: one.inSuite?.formerRoute ?? routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
       answer,
       onceBy,
       response,
       amountFields: hasKey ? amountFieldsOf(one.request, response, changes).filter(isSteady) : [],
       idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
-      after: one.routeInSuite ? one.settled : (exchanges[index + 1]?.before ?? end),
+      after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,
       changes,
       shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),
     };

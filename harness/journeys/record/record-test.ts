@@ -21,7 +21,7 @@ import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
 import { until } from "../../environment/until.ts";
 import { failedProcessText } from "../../environment/work/failed-process.ts";
-import type { RouteGap } from "../../model/run/route-facts.ts";
+import type { SuiteGap } from "../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -68,15 +68,15 @@ export interface Exchanged {
   readonly dependencies: readonly string[];
   /** The places that the gate has observed its job write. */
   readonly ofJobs?: readonly string[];
-  /** Only for a request of a suite, which has the rows of its own test. No other request comes before or after it. */
-  readonly routeInSuite?: string;
+  /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
+  readonly inSuite?: { readonly route: string; readonly formerRoute: string; readonly sequence: number };
 }
 
 export interface RecordedTest {
   readonly exchanges: readonly Exchanged[];
   readonly end: Checkpoint;
   readonly hasUpgrades: boolean;
-  readonly suite?: { readonly gaps: readonly RouteGap[]; readonly notes: readonly string[] };
+  readonly suite?: { readonly gaps: readonly SuiteGap[]; readonly notes: readonly string[] };
 }
 
 /** The test has failed, hangs, or has sent nothing. No verdict is possible. */
@@ -237,4 +237,9 @@ export function withCheckpoints(
       ofJobs,
     });
   };
+}
+
+/** The requests that ran on the same stores as this one. For a smoke test, those are all of its requests. */
+export function sequenceOf<One extends Exchanged>({ inSuite }: Exchanged, all: readonly One[]): readonly One[] {
+  return inSuite ? all.filter((one) => one.inSuite?.sequence === inSuite.sequence) : all;
 }

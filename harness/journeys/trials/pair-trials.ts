@@ -36,7 +36,13 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request))
     return route.run.noteGap("races", "limit", "another request of this route does not play clean");
-  route.run.noteGap("races", "impossible", "no other request of the test can race with it");
+  if (request.inSuite && route.all.length === 1)
+    route.run.noteGap(
+      "races",
+      "partial",
+      "this request of a suite ran alone. A smoke test also races it with other routes",
+    );
+  else route.run.noteGap("races", "impossible", "no other request of the test can race with it");
   const later = laterThan(route).filter(
     (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one),
   );

@@ -27,6 +27,11 @@ export interface RouteGap {
   readonly reason: string;
 }
 
+export interface SuiteGap extends RouteGap {
+  /** The real service accepts the request, and writes nothing for it. So there is nothing to test. */
+  readonly writesNothing?: true;
+}
+
 export interface RouteFacts {
   readonly journey: string;
   /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
@@ -63,6 +68,8 @@ export interface RouteFacts {
   readonly unreached?: readonly string[];
   /** Only in the first group of a journey with `suite`. */
   readonly suiteGaps?: readonly RouteGap[];
+  /** The routes of a suite with a request that did not replay, for the snapshot. Only the first route of the suite has them. */
+  readonly notReplayed?: readonly RouteGap[];
   /** Only in the first group of a journey: the routes of its snapshot or its answers that no longer play. */
   readonly lostRoutes?: readonly RouteGap[];
   /** If the run asks about its repeat: the code that runs again. */

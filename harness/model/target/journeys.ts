@@ -31,7 +31,7 @@ export const journey = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "Instead of `command`: tests that call the application in their own process, such as `pytest` or `npm test`. A run sends their requests to the real service, each with the database rows that its test had",
+      "Instead of `command`: tests that call the application in their own process, such as `pytest` or `npm test`. A run sends their requests to the real service",
     ),
   file: z
     .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
@@ -118,6 +118,8 @@ export type JourneyFile = z.output<typeof journey> & {
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
   /** From its snapshot: the tables and columns that count as logs. One of an earlier release has none. */
   readonly logs?: readonly string[];
+  /** From the snapshot of a suite: the routes that are known to have a request which does not replay. */
+  readonly notReplayed?: readonly string[];
 };
 
 /** Undefined: the target file names none, or not for this journey. */

@@ -20,21 +20,24 @@ export function isSigned(headers: Headers): boolean {
 
 /** The step with each scheme that fits the recorded headers, and each secret of the service. */
 export function signedSteps(step: SavedStep, recorded: Headers, variables: Variables): readonly SavedStep[] {
+  return signaturesFor(recorded, variables).map((sign) => {
+    const { header, headers: made } = hmacOf(sign);
+    const kept = Object.entries(step.request.headers ?? {}).filter(
+      ([one]) => one !== header && !made[one]?.includes("timestamp"),
+    );
+    return { ...step, request: { ...step.request, headers: Object.fromEntries(kept) }, sign };
+  });
+}
+
+export function signaturesFor(recorded: Headers, variables: Variables): readonly Sign[] {
   const names = Object.keys(variables).filter((name) => variables[name]);
   const secrets = new Set([
     ...names.filter((name) => name.match(SIGNING_VARIABLE)),
     ...names.filter((name) => /SECRET/.test(name)),
   ]);
-  return [...secrets].slice(0, VARIABLES_MAX).flatMap((name) =>
-    schemesOf(recorded).map((scheme) => {
-      const sign = { ...scheme, secret: `\${env:${name}}` };
-      const { header, headers: made } = hmacOf(sign);
-      const kept = Object.entries(step.request.headers ?? {}).filter(
-        ([one]) => one !== header && !made[one]?.includes("timestamp"),
-      );
-      return { ...step, request: { ...step.request, headers: Object.fromEntries(kept) }, sign };
-    }),
-  );
+  return [...secrets]
+    .slice(0, VARIABLES_MAX)
+    .flatMap((name) => schemesOf(recorded).map((scheme) => ({ ...scheme, secret: `\${env:${name}}` })));
 }
 
 /** The message keeps the id that `headers` have. */

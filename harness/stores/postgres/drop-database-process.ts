@@ -19,6 +19,8 @@ const OTHERS = `
   select coalesce(usename, 'the server') as name, application_name as application from pg_stat_activity
   where datname = $1 and (usesysid is null or not pg_has_role(usesysid, 'usage')) limit 1`;
 
+const RELATED = "select datname as name from pg_database where strpos(datname, $1) > 0 and datname::text <> $1";
+
 const [, , name = ""] = process.argv;
 try {
   await dropThroughPoolers(name, process.env[SERVER_VARIABLE] ?? "");
@@ -43,6 +45,10 @@ async function dropThroughPoolers(database: string, url: string): Promise<void> 
 async function drop(database: string, url: string): Promise<void> {
   await using session = await openServerSession(url, { connectMs: CONNECT_MS });
   await endCreators(session, database);
+  // A suite makes further databases, whose names contain the random name of this one.
+  const { rows } = await session.query<{ name: string }>(RELATED, [database]);
+  for (const { name } of /^idemproof_[\da-f]{16}$/.test(database) ? rows : [])
+    await session.query(`drop database if exists ${session.escapeIdentifier(name)} with (force)`);
   const sql = `drop database if exists ${database} with (force)`;
   const end = performance.now() + OTHERS_MS;
   for (;;) {

@@ -1,139 +1,140 @@
-/** Answers the hooks. It reads the rows around a request, and keeps those requests that write something new. */
+/** Answers the hooks of a suite. It logs each request, and keeps the test's rows for a request that writes something new. */
 import { messageOf } from "../../../core/fail.ts";
 import { SerialQueue } from "../../../environment/serial-queue.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { bodyTextOf, exactRequest } from "../exact-request.ts";
-import { routeOf } from "../route-names.ts";
-import type { RowSource, SuiteDatabase } from "./database/suite-database.ts";
-import { changedTables, completed, type RowTexts, readRowTexts } from "./database/test-rows.ts";
-import type { Harvest, SuiteRequest } from "./harvest.ts";
-import type { AfterMessage, BeforeMessage, HookMessage, SentRequest } from "./hooks/hook-message.ts";
+import type { SuiteDatabase } from "./database/suite-database.ts";
+import { type RowReading, readRowsBefore } from "./database/row-reading.ts";
+import type { WriteWindow } from "./database/write-window.ts";
+import type { Harvest, NamedRequest, SuiteRequest } from "./harvest.ts";
+import { type AfterMessage, type BeforeMessage, type HookMessage, responseIn } from "./hooks/hook-message.ts";
+import { RequestLog } from "./request-log.ts";
+import { responseInWords } from "./response-words.ts";
+import type { RouteNamer } from "./suite-routes.ts";
 import { bestOf, chosenWays, mocksOf, READS, REQUESTS_OF_A_WAY, usualTablesIn } from "./ways.ts";
 
 /**
- * Each look at the rows slows the suite, so a path gets only so many: in all, for a GET that has not written yet, and
- * with a write that is no better than an earlier one. They are counts and not times, so that each run keeps the same requests.
+ * Reading the rows slows the suite, so each path has three limits: on all readings, on those for a GET that has not
+ * written yet, and on those that show no new kind of write. They are counts, so each run keeps the same requests.
  */
-const LOOKS = { most: 60, ofReads: 5, useless: 10 };
-/** Of the routes that the tests reach, only these statuses show that the application has none. */
+const READINGS = { most: 60, ofReads: 5, useless: 10 };
+/** These statuses may mean that the application has no such route. */
 const NO_ROUTE = [404, 405];
 
-interface Look {
-  readonly atMs: number;
-  readonly database: string;
-  readonly texts: RowTexts;
+interface PathCounts {
+  all: number;
+  useless: number;
+  hasWritten: boolean;
+  /** The body names the operation, as in GraphQL. The hook sees the body too late to apply a limit to one operation. */
+  hasOperations: boolean;
 }
 
-interface Begun {
-  readonly line: string;
-  readonly writes: number;
-  readonly look?: Look;
-  readonly error?: string;
+interface OpenRequest {
+  readonly atMs: number;
+  readonly counts: PathCounts;
+  readonly window: WriteWindow;
+  /** A string is the error that came in place of the rows. */
+  readonly reading: RowReading | string | undefined;
 }
 
 export class Collector {
-  /** Of the suite, with those that only read. */
+  /** The number of requests so far, also those that only read. */
   count = 0;
-  /** By `performance.now()`. */
+  /** When a hook last sent a message, by `performance.now()`. */
   activeAt = 0;
   readonly #database: SuiteDatabase;
+  readonly #nameOf: RouteNamer;
   readonly #queue = new SerialQueue();
-  readonly #begun = new Map<string, Begun>();
-  /** By the line of a request, without its ids. */
-  readonly #looks = new Map<string, { all: number; useless: number; hasWritten: boolean }>();
+  readonly #open = new Map<string, OpenRequest>();
+  /** By method and path, without ids. */
+  readonly #counts = new Map<string, PathCounts>();
   readonly #ways = new Map<string, readonly SuiteRequest[]>();
   readonly #gaps = new Map<string, string>();
+  readonly #log = new RequestLog();
 
-  constructor(database: SuiteDatabase) {
+  constructor(database: SuiteDatabase, nameOf: RouteNamer) {
     this.#database = database;
+    this.#nameOf = nameOf;
   }
 
-  get harvest(): Pick<Harvest, "ways" | "gaps" | "notes"> {
-    const kept = this.#kept;
-    // Where every page writes, the write of a GET says nothing.
+  get harvest(): Pick<Harvest, "ways" | "log" | "gaps" | "notes"> {
+    const all = [...this.#ways.values()].flat();
+    // If no request has changed a row, these are not the rows that the tests use.
+    const kept = all.some(({ changed }) => changed.length > 0) ? all : [];
+    // If every page writes a session or a log, a write does not make a GET worth a test.
     const isQuiet = usualTablesIn(kept).length === 0;
-    const gaps = [...this.#gaps].filter(
-      ([route]) => kept.every((one) => one.route !== route) && (isQuiet || !isRead(route)),
-    );
-    return { ...chosenWays(kept), gaps: Object.fromEntries(gaps.sort()) };
-  }
-
-  get #kept(): readonly SuiteRequest[] {
-    return [...this.#ways.values()].flat();
+    const gaps = [...this.#gaps]
+      .filter(([route]) => kept.every((one) => one.route !== route) && (isQuiet || !isRead(route)))
+      .sort()
+      .map(([route, reason]) => ({ route, reason }));
+    return { ...chosenWays(kept), log: this.#log.requests, gaps };
   }
 
   readonly take = (message: HookMessage): Promise<void> =>
     this.#queue.run(async () => {
       const id = `${message.process} ${message.id}`;
-      const begun = this.#begun.get(id);
-      this.#begun.delete(id);
-      if (message.step === "before") this.#begun.set(id, await this.#begin(message));
-      else if (begun !== undefined) await this.#end(message, begun);
+      const open = this.#open.get(id);
+      this.#open.delete(id);
+      if (message.step === "before") this.#open.set(id, await this.#begin(message));
+      else if (open !== undefined) await this.#end(message, open).finally(() => open.window.close());
       this.activeAt = performance.now();
     });
 
-  async #begin({ process, method, path }: BeforeMessage): Promise<Begun> {
+  async #begin(message: BeforeMessage): Promise<OpenRequest> {
+    const { process, method, path } = message;
     this.count += 1;
-    const line = routeOf(exactRequest(method, path, [], new Uint8Array()), () => false);
-    const looks = this.#looks.get(line) ?? { all: 0, useless: 0, hasWritten: false };
-    this.#looks.set(line, looks);
-    const begun = { line, writes: this.#database.writes };
-    const mayWrite = !READS.test(method) || looks.hasWritten || looks.all < LOOKS.ofReads;
-    if (!mayWrite || looks.all >= LOOKS.most || looks.useless >= LOOKS.useless) return begun;
-    looks.all += 1;
-    try {
-      const look = await this.#database.read(process, async (source) => ({
-        atMs: Date.now(),
-        database: source.database,
-        texts: await readRowTexts(source),
-      }));
-      return { ...begun, look };
-    } catch (error) {
-      return { ...begun, error: messageOf(error) };
-    }
+    const { route } = this.#nameOf(exactRequest(method, path, [], new Uint8Array()));
+    const counts = this.#counts.get(route) ?? { all: 0, useless: 0, hasWritten: false, hasOperations: false };
+    this.#counts.set(route, counts);
+    const mayWrite = !READS.test(method) || counts.hasWritten || counts.all < READINGS.ofReads;
+    const isWithinLimits = counts.hasOperations || (counts.all < READINGS.most && counts.useless < READINGS.useless);
+    const window = this.#database.windows.open(process);
+    counts.all += 1;
+    const reading =
+      mayWrite && isWithinLimits ? await readRowsBefore(this.#database, window).catch(messageOf) : undefined;
+    return { atMs: Date.now(), counts, window, reading };
   }
 
-  async #end(message: AfterMessage, { line, writes, look, error }: Begun): Promise<void> {
+  async #end(message: AfterMessage, { atMs, counts, window, reading }: OpenRequest): Promise<void> {
     const { method, path, headers, body, status } = message.sent;
     const request = exactRequest(method, path, headers, Buffer.from(body, "base64"));
-    const route = routeOf(request, () => false, message.params);
-    const looks = this.#looks.get(line) ?? { useless: 0, hasWritten: false };
-    const hasWritten = this.#database.writes > writes;
-    const isWriter = hasWritten || !READS.test(method);
-    if (isWriter || look) keepSecretsOf({ headers: request.headers, url: path, body: bodyTextOf(request) });
+    const named = { ...message.sent, ...this.#nameOf(request, message.params), atMs };
+    const [{ route }, response] = [named, responseIn(message)];
+    counts.hasOperations ||= route.split(" ").length > 2;
+    keepSecretsOf({ headers: request.headers, url: path, body: bodyTextOf(request) });
     if (status >= 400) {
       if (!READS.test(method) && !NO_ROUTE.includes(status) && !this.#gaps.has(route))
-        this.#gaps.set(route, "no test gets a success from it");
+        this.#gaps.set(route, `no test gets a success from it. The first one got ${responseInWords(response)}`);
       return;
     }
-    looks.hasWritten ||= hasWritten;
-    if (isWriter)
+    this.#log.add(message.process, { ...named, response });
+    counts.hasWritten ||= window.hasWritten;
+    if (READS.test(method) && !window.hasWritten) return;
+    if (!READS.test(method) || !window.hasOverlap)
       this.#gaps.set(
         route,
-        error ? unread(error) : "only late tests of it write, and the hook had stopped reading its rows",
+        unread(typeof reading === "string" ? reading : "its path had reached the limit of readings"),
       );
-    if (look === undefined || !isWriter) return;
+    if (typeof reading !== "object") return;
     try {
-      const isKept = await this.#database.read(message.process, (source) =>
-        this.#keep(message.sent, route, look, source),
-      );
-      if (!isKept) looks.useless += Number(hasWritten);
+      if (!(await this.#keep(named, reading, window))) counts.useless += Number(window.hasWritten);
     } catch (cause) {
       this.#gaps.set(route, unread(messageOf(cause)));
     }
   }
 
-  /** False: it is no better than those that are kept. */
-  async #keep(sent: SentRequest, route: string, look: Look, source: RowSource): Promise<boolean> {
-    if (source.database !== look.database) throw new Error("the test uses several databases");
-    const changed = changedTables(look.texts, await readRowTexts(source));
-    if (changed.length === 0 && READS.test(sent.method)) return !this.#gaps.delete(route);
-    const name = `${route} ${changed}`;
+  /** Returns false if the requests that are already kept change the same tables, with no more mocks. */
+  async #keep(sent: NamedRequest, reading: RowReading, window: WriteWindow): Promise<boolean> {
+    const { changed, rowsBefore } = await reading.compare();
+    if (changed.length === 0 && READS.test(sent.method)) return !this.#gaps.delete(sent.route);
+    const name = `${sent.route} ${changed}`;
     const way = this.#ways.get(name) ?? [];
     const worst = way[REQUESTS_OF_A_WAY - 1];
     if (worst !== undefined && mocksOf(worst) <= mocksOf(sent)) return false;
-    const request = { ...sent, route, changed, atMs: look.atMs, rows: await completed(look.texts, source) };
-    this.#ways.set(name, bestOf([...way, request]));
+    this.#ways.set(
+      name,
+      bestOf([...way, { ...sent, changed, hasOverlap: window.hasOverlap, rows: await rowsBefore() }]),
+    );
     return true;
   }
 }

@@ -1,27 +1,40 @@
-/** What a run of a suite gives: requests, each with the rows that its test saw before it. */
+/** The harvest is the result of one run of a suite: its requests, and the rows that its tests saw, where those can be read. */
+import type { RouteGap } from "../../../model/run/route-facts.ts";
+import type { AnsweredRequest, SentRequest } from "../../../model/run/suite-requests.ts";
 import type { TestRows } from "./database/test-rows.ts";
-import type { SentRequest } from "./hooks/hook-message.ts";
 
-export interface SuiteRequest extends SentRequest {
+export interface NamedRequest extends SentRequest {
   readonly route: string;
-  /** When its test sent it, by `Date.now()`. */
+  /** The name that earlier releases gave the route. A snapshot may still have it. */
+  readonly formerRoute: string;
+  /** When the test sent the request, by `Date.now()`. */
   readonly atMs: number;
-  readonly rows: TestRows;
-  /** The tables that it changed in its test. */
-  readonly changed: readonly string[];
 }
+
+export interface SuiteRequest extends NamedRequest {
+  /** The rows that the test saw before the request. */
+  readonly rows: TestRows;
+  /** The tables that the request changed in its test. */
+  readonly changed: readonly string[];
+  /** Another request ran at the same time, so `changed` may have tables that only the other one wrote. */
+  readonly hasOverlap?: boolean;
+}
+
+export type LoggedRequest = NamedRequest & AnsweredRequest;
 
 export interface Harvest {
   /** For each route and set of changed tables: a few requests to try in turn, first those with the fewest mocks. */
   readonly ways: readonly (readonly SuiteRequest[])[];
-  /** By route: why the suite has reached it, and has given no request. */
-  readonly gaps: Readonly<Record<string, string>>;
+  /** The successful requests of each test process, in their order. They serve the routes that no rows make work. */
+  readonly log: readonly LoggedRequest[];
+  /** The routes that the suite has reached and that have no entry in `ways`, each with the reason. */
+  readonly gaps: readonly RouteGap[];
   /** What the reader of a report must know about this run of the suite. */
   readonly notes: readonly string[];
-  /** How many the suite has sent. */
+  /** The number of requests that the suite has sent. */
   readonly requests: number;
   /** The digest of the service's schema. */
   readonly schema: string;
-  /** The routes that the real service accepted at the first replay. Left out before it. */
+  /** The routes that the real service accepted at the first replay. Undefined before that replay. */
   readonly accepted?: readonly string[];
 }

@@ -1,6 +1,8 @@
 /** Makes the recording of a journey with `suite`: from its saved harvest, or from a new one if that no longer fits. */
+
 import { join } from "node:path";
-import { counted } from "../../../core/counted.ts";
+import { grouped } from "../../../core/grouped.ts";
+import { EMBEDDED } from "../../../environment/backend.ts";
 import { Environment } from "../../../environment/environment.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import type { Stage } from "../../../runner/stage.ts";
@@ -8,10 +10,10 @@ import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { PAUSES_MS, type Pauses, type RecordedTest, TestFailure } from "../record-test.ts";
 import { seenQueues } from "../seen-jobs.ts";
-import { SuiteDatabase } from "./database/suite-database.ts";
+import { withSuiteDatabase } from "./database/server-choice.ts";
 import { schemaDigestOf } from "./database/test-rows.ts";
 import type { Harvest } from "./harvest.ts";
-import { type Replayed, replay } from "./replay.ts";
+import { type Replayed, replay } from "./replay/replay.ts";
 import { runSuite } from "./run-suite.ts";
 import { SavedHarvest } from "./saved-harvest.ts";
 
@@ -37,19 +39,22 @@ export async function recordSuite(
   };
   const url = stage.running.databases["postgres"];
   const saved = newHarvests.has(journey) ? undefined : await file.read();
-  let harvest = saved && url && saved.schema === (await schemaDigestOf(url)) ? saved : await harvestAgain();
+  let harvest = saved && saved.schema === (await schemaDigestOf(url)) ? saved : await harvestAgain();
+  if (harvest === saved)
+    stage.trialWatch?.tell(`using the saved requests of the suite ${name}, because no file of the project has changed`);
   let played = await play(harvest);
   // A session may have expired, or the service may now expect other requests.
   if (harvest.accepted?.some((route) => !routesIn(played).includes(route))) {
     harvest = await harvestAgain();
     played = await play(harvest);
   }
-  const { exchanges, refused } = played;
-  const gaps = [...refused, ...Object.entries(harvest.gaps).map(([route, reason]) => ({ route, reason }))];
+  const { exchanges, gaps } = played;
   const last = exchanges.findLast(({ before, settled }) => target.changes(before, settled).length > 0);
   if (last === undefined) {
-    const lines = gaps.slice(0, REASONS_MAX).map(({ route, reason }) => `\n  ${route}: ${reason}`);
-    const found = `the real service accepted no writing request of the suite, on ${counted(harvest.ways.length, "try", "tries")}`;
+    const lines = [...grouped(gaps, ({ route }) => route)]
+      .slice(0, REASONS_MAX)
+      .map(([route, [{ reason }]]) => `\n  ${route}: ${reason}`);
+    const found = "the real service accepted no writing request of the suite";
     const fix =
       "Give it the settings of the tests in start.env, or record a test that sends requests to $IDEMPROOF_URL";
     throw new TestFailure("not-ready", `journeys.${name}: ${found}. ${fix}${lines.join("")}`);
@@ -60,7 +65,7 @@ export async function recordSuite(
 }
 
 function routesIn({ exchanges }: Replayed): readonly string[] {
-  return exchanges.flatMap(({ routeInSuite }) => routeInSuite ?? []);
+  return exchanges.flatMap(({ inSuite }) => inSuite?.route ?? []);
 }
 
 async function newHarvest(
@@ -74,8 +79,17 @@ async function newHarvest(
   const target = { ...whole, file: { ...whole.file, start: { ...start, replicas: 1 } } };
   const logs = join(running.folder.logs, `suite-${encodeURIComponent(name)}`);
   tell(`running the suite ${name}, because no saved requests fit its tests and the service`);
-  using database = new SuiteDatabase();
-  const options = { ...database.options, stage: "calm", usesLinks: false, logs, secrets, signal, onStep() {} } as const;
-  await using environment = await Environment.open(target, options);
-  return await runSuite(name, { target, running: environment.target, database, signal, tell });
+  return withSuiteDatabase(running.databaseBackend ?? EMBEDDED, async (database) => {
+    const options = {
+      ...database.options,
+      stage: "calm",
+      usesLinks: false,
+      logs,
+      secrets,
+      signal,
+      onStep() {},
+    } as const;
+    await using environment = await Environment.open(target, options);
+    return await runSuite(name, { target, running: environment.target, database, signal, tell });
+  });
 }

@@ -2,7 +2,8 @@
  * Keeps a harvest for the next run. Its cookies, tokens, and passwords work only with their exact bytes, and any cell
  * may hold one. So the whole file is encrypted, with a key that is not in the project.
  */
-import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
+
+import { createCipheriv, createDecipheriv, createHash, randomBytes, randomUUID } from "node:crypto";
 import { link, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
@@ -11,10 +12,10 @@ import { messageOf } from "../../../core/fail.ts";
 import { warn } from "../../../core/warning.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { Harvest } from "./harvest.ts";
-import { testsDigestOf } from "./test-files.ts";
+import { projectDigestOf } from "./project-digest.ts";
 
-/** Raise it when `Harvest` changes, or what the hooks keep. */
-const FORMAT = 1;
+/** Raise this number when `Harvest` changes. A file of another format makes the suite run again. */
+const FORMAT = 2;
 const CIPHER = "aes-256-gcm";
 const BYTES = { nonce: 12, tag: 16 };
 /** Requests have nearly the same rows, and only a large window finds those. */
@@ -22,8 +23,8 @@ const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 3, [constants.
 
 export class SavedHarvest {
   readonly #path: string;
-  /** The file opens only for the same tests. */
-  readonly #tests: Buffer;
+  /** The file opens only with the same digest of the project. */
+  readonly #project: Buffer;
 
   constructor(target: Target, name: string) {
     this.#path = join(
@@ -32,15 +33,17 @@ export class SavedHarvest {
       "suites",
       `${encodeURIComponent(`${target.file.name}.${name}`)}.harvest`,
     );
-    this.#tests = Buffer.from(`${FORMAT} ${testsDigestOf(target, target.file.journeys?.[name]?.suite ?? "")}`);
+    this.#project = Buffer.from(
+      `${FORMAT} ${projectDigestOf(target, target.file.journeys?.[name]?.suite ?? "") ?? randomUUID()}`,
+    );
   }
 
-  /** Undefined: there is none, or it is of other tests, has another key, or is damaged. The suite then runs again. */
+  /** Resolves to undefined if the file is missing, is of other code, has another key, or is damaged. The suite then runs again. */
   async read(): Promise<Harvest | undefined> {
     try {
       const bytes = await readFile(this.#path);
       const decipher = createDecipheriv(CIPHER, await keyOfUser(), bytes.subarray(0, BYTES.nonce));
-      decipher.setAAD(this.#tests).setAuthTag(bytes.subarray(-BYTES.tag));
+      decipher.setAAD(this.#project).setAuthTag(bytes.subarray(-BYTES.tag));
       const packed = Buffer.concat([decipher.update(bytes.subarray(BYTES.nonce, -BYTES.tag)), decipher.final()]);
       return JSON.parse(brotliDecompressSync(packed).toString());
     } catch {
@@ -51,7 +54,7 @@ export class SavedHarvest {
   async write(harvest: Harvest): Promise<void> {
     try {
       const nonce = randomBytes(BYTES.nonce);
-      const cipher = createCipheriv(CIPHER, await keyOfUser(), nonce).setAAD(this.#tests);
+      const cipher = createCipheriv(CIPHER, await keyOfUser(), nonce).setAAD(this.#project);
       const sealed = [cipher.update(brotliCompressSync(JSON.stringify(harvest), COMPRESSION)), cipher.final()];
       await writeWhole(this.#path, Buffer.concat([nonce, ...sealed, cipher.getAuthTag()]), rename);
     } catch (error) {

@@ -1,15 +1,13 @@
-/** What the trials of a suite leave out. Such a route has a line with its reason, and keeps no other route from a pass. */
+/** What the trials of a suite leave out. Each such route gets a line with its reason, in the report and in the snapshot. */
 import { grouped } from "../../../core/grouped.ts";
 import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
-import type { RouteGap } from "../../../model/run/route-facts.ts";
+import type { RouteGap, SuiteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { findWriters, type Stretch, type Writer } from "../find-writers.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
-import type { RecordedTest } from "../record-test.ts";
-
-const NO_PAIRS = "a suite shows no race between two routes: only a journey with `command` tests those";
+import { type RecordedTest, sequenceOf } from "../record-test.ts";
 
 /** The calls that a mock refused to a request of a suite. The line of its route names them. */
 export const listedCalls = new WeakSet<SeenCall>();
@@ -17,7 +15,7 @@ export const listedCalls = new WeakSet<SeenCall>();
 export class SuiteGaps {
   /** The lines of the requests that the suite has sent. */
   readonly reached: readonly string[];
-  readonly #gaps: RouteGap[];
+  readonly #gaps: SuiteGap[];
   readonly #notes: readonly string[];
   /** The requests of the first recording. */
   readonly #first: readonly JourneyRequest[];
@@ -29,7 +27,7 @@ export class SuiteGaps {
     this.reached = [...gaps, ...all].map(({ route }) => route.split(" ", 2).join(" "));
   }
 
-  /** Each request has its own rows, so no change is the late work of another one. */
+  /** Finds the writing requests within each sequence. A request that does not play clean becomes a gap. */
   async cleanWriters(
     tools: TrialTools,
     target: RestorableTarget,
@@ -38,8 +36,11 @@ export class SuiteGaps {
     stretch: Stretch,
   ): Promise<readonly Writer[]> {
     const writers: Writer[] = [];
-    for (const request of stretch.filter((one) => all.find(({ shape }) => shape === one.shape) === one))
-      for (const writer of await findWriters(tools, target, [request], isWanted)) {
+    const isFirst = (request: JourneyRequest) => all.find(({ shape }) => shape === request.shape) === request;
+    const isChosen = (request: JourneyRequest) => isFirst(request) && isWanted(request);
+    for (const part of grouped(stretch, ({ inSuite }) => inSuite?.sequence).values())
+      for (const writer of await findWriters(tools, target, sequenceOf(part[0], all), isChosen, part)) {
+        const { request } = writer;
         // The owner's answer decides what such a route means for the run.
         if (writer.problem === undefined || request.answer === "untested" || request.answer === "once")
           writers.push(writer);
@@ -52,13 +53,21 @@ export class SuiteGaps {
 
   /** The first reason of each route that has no trial. */
   ofRoutesBeside(tested: readonly string[]): readonly RouteGap[] {
-    const open = this.#gaps.filter(({ route }) => !tested.includes(route));
-    return [...grouped(open, ({ route }) => route).values()].map(([first]) => first);
+    return firstOfEachRoute([...this.unreplayed, ...this.#gaps].filter(({ route }) => !tested.includes(route)));
   }
 
-  /** For a route that has trials. */
-  notesOn(tested: string): readonly string[] {
-    const own = this.#gaps.filter(({ route }) => route === tested).slice(0, 1);
-    return [...own.map(({ reason }) => `another use of ${tested} was not tested: ${reason}`), ...this.#notes, NO_PAIRS];
+  /** The routes with a request that may write and that did not replay. Other requests of such a route may have trials. */
+  get unreplayed(): readonly RouteGap[] {
+    return firstOfEachRoute(this.#gaps.filter(({ writesNothing }) => !writesNothing));
   }
+
+  /** The notes for a route that has trials. */
+  notesOn(tested: string): readonly string[] {
+    const own = this.unreplayed.filter(({ route }) => route === tested);
+    return [...own.map(({ reason }) => `another use of ${tested} was not tested: ${reason}`), ...this.#notes];
+  }
+}
+
+function firstOfEachRoute(gaps: readonly RouteGap[]): readonly RouteGap[] {
+  return [...grouped(gaps, ({ route }) => route)].map(([route, [{ reason }]]) => ({ route, reason }));
 }

@@ -1,5 +1,3 @@
-/** The tests of a project and their settings. A run only reads them. */
-import { createHash } from "node:crypto";
 import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { SourceFile } from "../../../detect/source/project-files.ts";
@@ -8,14 +6,14 @@ import type { Target } from "../../../model/target/target.ts";
 const SKIPPED = /^(\..*|node_modules|v?env|site-packages|vendor|dist|build|coverage|htmlcov|__pycache__|logs?|te?mp)$/;
 const OF_TESTS =
   /(^|[/._-])(_*tests?_*|testing|specs?|e2e|fixtures?|conftest|factories|pytest|jest|vitest|mocharc)([/._-]|$)/i;
-/** The run writes some of them, and the suite others. */
+/** Files that a run or a suite writes are not tests. */
 const WRITTEN = /\.(routes\.yaml|log|pyc|db|sqlite3?|xml)$|^reports\/latest\//;
 const FOLDERS_MAX = 10_000;
-/** A larger file counts only with its size. */
+/** A larger file is test data, and is not read. */
 const FILE_BYTES_MAX = 512 * 1024;
 
 const IN_PROCESS =
-  /\b(supertest|chai-http|TestClient|test_client|ASGITransport|AsyncClient|APIClient|APITestCase|django\.test)\b|\.inject\(|\bclient\.post\(/;
+  /\b(supertest|chai-http|TestClient|test_client|ASGITransport|AsyncClient|APIClient|APITestCase|django\.test)\b|\.inject\(|\b\w*(client|app)\w*\.post(_json)?\(|\.listen\(/;
 
 export function projectOf({ directory, file }: Pick<Target, "directory" | "file">): string {
   return resolve(directory, file.start?.directory ?? ".");
@@ -37,19 +35,11 @@ export function usesInProcessClient(files: readonly SourceFile[]): boolean {
   return files.some(({ text }) => IN_PROCESS.test(text));
 }
 
-/** Changes with the command, its variables, and each file of the tests. */
-export function testsDigestOf(target: Target, command: string): string {
-  const variables = Object.entries(target.file.start?.env ?? {}).sort();
-  const hash = createHash("sha256").update(JSON.stringify([command, variables]));
-  for (const { path, text } of testFilesIn(projectOf(target))) hash.update(`\0${path}\0${text}`);
-  return hash.digest("hex");
-}
-
 function entriesIn(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {
-    // It belongs to another user, so the suite cannot read it either.
+    // The folder belongs to another user, so the suite cannot read it either.
     return [];
   }
 }
@@ -57,9 +47,9 @@ function entriesIn(folder: string): readonly Dirent[] {
 function textAt(path: string): string {
   try {
     const { size } = statSync(path);
-    return size > FILE_BYTES_MAX ? String(size) : readFileSync(path, "utf8");
+    return size > FILE_BYTES_MAX ? "" : readFileSync(path, "utf8");
   } catch {
-    // As for a folder.
+    // The file belongs to another user, so the suite cannot read it either.
     return "";
   }
 }

@@ -4,18 +4,18 @@ import { grouped } from "../../../core/grouped.ts";
 import type { Harvest, SuiteRequest } from "./harvest.ts";
 
 export const READS = /^(GET|HEAD|OPTIONS)$/;
-/** A request that the real service refuses may have a sibling that it accepts. */
+/** So many requests are kept for one route and set of tables, in case the real service refuses the first. */
 export const REQUESTS_OF_A_WAY = 3;
-/** A table that more reading routes write is a part of any request, as a session or a request log is. */
+/** If more GET routes than this write a table, it is taken for a table of sessions or a request log. */
 const READERS_MAX = 3;
 
-/** In an order that does not depend on that of the tests. */
+/** The order of the result does not depend on the order of the tests. */
 export function chosenWays(all: readonly SuiteRequest[]): Pick<Harvest, "ways" | "notes"> {
   const usual = usualTablesIn(all);
   const ownTablesOf = ({ changed }: SuiteRequest) => changed.filter((table) => !usual.includes(table));
   const sorted = all.toSorted((one, other) => (one.route < other.route ? -1 : Number(one.route > other.route)));
   const routes = [...grouped(sorted, ({ route }) => route).values()].map((requests) => {
-    // One that has written nothing of its own counts only if no other has, because a mock may have taken its work.
+    // If no request of a route has written, those requests are still kept: a mock may have taken their writes.
     const writing = requests.filter((one) => ownTablesOf(one).length > 0);
     const byTables = grouped(writing.length > 0 ? writing : requests, (one) => ownTablesOf(one).join());
     const ways = [...byTables.keys()].sort().map((tables) => bestOf(byTables.get(tables) ?? []));
@@ -38,7 +38,7 @@ export function usualTablesIn(all: readonly SuiteRequest[]): readonly string[] {
     .sort();
 }
 
-/** Those with the fewest mocks come first. */
+/** The requests whose tests have the fewest mocks come first. */
 export function bestOf(requests: readonly SuiteRequest[]): readonly SuiteRequest[] {
   return requests.toSorted((one, other) => mocksOf(one) - mocksOf(other)).slice(0, REQUESTS_OF_A_WAY);
 }

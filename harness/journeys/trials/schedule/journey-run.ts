@@ -16,7 +16,7 @@ import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } fro
 import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
-import { type Pauses, type RecordedTest, recordTest, TestFailure } from "../../record/record-test.ts";
+import { type Pauses, type RecordedTest, recordTest, sequenceOf, TestFailure } from "../../record/record-test.ts";
 import { unreadBodies } from "../../record/request-content.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
@@ -120,7 +120,13 @@ export class JourneyRun {
     for (const { route } of keyed)
       if (playing.every((one) => one.route !== route))
         this.omitted.add(`${route} has a key, but wrote nothing that the run watches, so it got no trial`);
-    this.lostRoutes = lostRoutesOf(this.file, all, playing, this.tools.stage.target.updatesSnapshots);
+    this.lostRoutes = lostRoutesOf(
+      this.file,
+      all,
+      playing,
+      this.tools.stage.target.updatesSnapshots,
+      this.gaps?.unreplayed,
+    );
   }
 
   get #contract(): Contract | undefined {
@@ -260,7 +266,7 @@ export class JourneyRun {
 
   async #madeOf(writer: Writer, recorded: readonly JourneyRequest[]): Promise<JourneyRoute> {
     const { request, plays, isRefused = false } = writer;
-    const all = request.routeInSuite ? [request] : recorded;
+    const all = sequenceOf(request, recorded);
     const facts = await factsOf(writer, all, this.name, this.#roles);
     const run = new RouteRun(plays, facts, this.agenda.findingsOf(request.name));
     return { request, run, all, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };

@@ -11,28 +11,41 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
  * The snapshot is ignored if this run rewrites it (`isUpdated`).
  */
 export function lostRoutesOf(
-  { saved = {}, routes = {} }: JourneyFile,
+  { saved = {}, routes = {}, notReplayed = [] }: JourneyFile,
   all: readonly JourneyRequest[],
   playing: readonly JourneyRequest[],
   isUpdated = false,
+  unreplayed: readonly RouteGap[] = [],
 ): readonly RouteGap[] {
   const answered = Object.keys(routes).map(plainRoute);
   const promised = Object.keys(routes).filter((route) => routes[route] === "once");
   const listed = isUpdated ? [] : Object.keys(saved).filter((route) => !answered.includes(plainRoute(route)));
-  return [...promised, ...listed].flatMap((route) => {
+  const lost = [...promised, ...listed].flatMap((route) => {
     const isOfRoute = (one: JourneyRequest) => [one.route, one.formerRoute].map(plainRoute).includes(plainRoute(route));
     const [sent, isPromised] = [all.find(isOfRoute), promised.includes(route)];
     // A GET that wrote nothing is not reported, because it may write only occasionally, as when it fills a cache.
     if (playing.some(isOfRoute) || (sent?.request.method === "GET" && !isPromised)) return [];
-    const cause = sent
-      ? `its request got ${sent.response.status} and wrote nothing that the run watches`
-      : `the test did not send that route${suggestion(
-          route,
-          all.map((one) => one.route),
-        )}`;
+    const gap = unreplayed.find((one) => plainRoute(one.route) === plainRoute(route));
+    const cause = gap
+      ? gap.reason
+      : sent
+        ? `its request got ${sent.response.status} and wrote nothing that the run watches`
+        : `the test did not send that route${suggestion(
+            route,
+            all.map((one) => one.route),
+          )}`;
     const reason = isPromised
       ? `its answer is \`once\`, but ${cause}. If you intend that, remove the answer`
       : `the snapshot has it, but ${cause}. If you intend that, remove its line there`;
-    return { route: sent?.route ?? route, reason };
+    return { route: sent?.route ?? gap?.route ?? route, reason };
   });
+  const leftOut = Object.keys(routes).filter((route) => routes[route] === "untested");
+  const known = [...notReplayed, ...leftOut, ...lost.map(({ route }) => route)].map(plainRoute);
+  const added = unreplayed
+    .filter(({ route }) => !isUpdated && !known.includes(plainRoute(route)))
+    .map(({ route, reason }) => ({
+      route,
+      reason: `a request of the suite was not replayed: ${reason}. To accept that, run with --update-routes`,
+    }));
+  return [...lost, ...added];
 }

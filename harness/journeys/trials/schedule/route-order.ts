@@ -29,10 +29,10 @@ export function mostUrgentFirst<Item>(
 }
 
 function urgencyOf(request: JourneyRequest, all: Stretch): number {
-  const { onceBy, changes, route, routeInSuite } = request;
+  const { onceBy, changes, route, inSuite } = request;
   if (!onceBy && SIGN_IN.test(route)) return -2;
   const signs = [onceBy !== undefined, changes.some(hasAmount), changes.some(({ kind }) => kind === "call")];
-  if (!signs.includes(true)) return !routeInSuite && isInstallerOrSignIn(request, all) ? -1 : 0;
+  if (!signs.includes(true)) return !inSuite && isInstallerOrSignIn(request, all) ? -1 : 0;
   return [...signs, changes.some(movesNumber)].filter(Boolean).length;
 }
 

@@ -53,6 +53,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...group.facts,
       gaps: [...run.gaps, ...unplayedGaps(journey, route, isWhole, problem && redacted(problem, secrets))],
       ...(isWhole && run.name === first && journey.lostRoutes.length > 0 && { lostRoutes: journey.lostRoutes }),
+      ...(run.name === first && journey.gaps && { notReplayed: journey.gaps.unreplayed }),
       ...(key && { key }),
       ...(unreached && { unreached }),
       ...(unreached && journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),

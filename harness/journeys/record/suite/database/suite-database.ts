@@ -1,68 +1,80 @@
-/** The PostgreSQL server on which a suite runs. Every connection passes a tap, and the server ends with the harvest. */
+/** The PostgreSQL server on which a suite runs. Every connection passes a proxy, the tap, which can read the rows of a test. */
+
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { EMBEDDED } from "../../../../environment/backend.ts";
+import { type Backend, urlOf } from "../../../../environment/backend.ts";
 import { SerialQueue } from "../../../../environment/serial-queue.ts";
 import type { StartedStore } from "../../../../environment/store.ts";
 import { until } from "../../../../environment/until.ts";
 import { STORES } from "../../../../stores/list.ts";
-import { withDatabase } from "../../../../stores/postgres/server-session.ts";
+import { openServerSession, withDatabase } from "../../../../stores/postgres/server-session.ts";
 import { PostgresSession } from "../../../../stores/postgres/session.ts";
-import { TappedSession } from "./tapped-session.ts";
+import { ownDatabaseFor, refusalOf } from "./shared-server.ts";
+import { type SessionRules, TappedSession } from "./tapped-session.ts";
+import { RELATION_NAMES, type RowSource } from "./test-rows.ts";
+import { isNamedByHook, WriteWindows } from "./write-window.ts";
 
-/** The migrated database of the service, as it was before the suite. */
-const TEMPLATE = "idemproof_template";
-/** Limit for a statement of the test that still runs. */
+/** How long a reading waits for a running statement of the test. */
 const BUSY_MS = 500;
 const DATABASES = "select datname as name from pg_database";
 
-/** Sends queries that have one value. */
-export interface RowSource extends AsyncDisposable {
-  readonly database: string;
-  value(sql: string): Promise<string>;
-}
-
 export class SuiteDatabase implements Disposable {
-  /** Start the environment with these. A server that the user gave to the run is never used. */
-  readonly options = {
-    database: EMBEDDED,
-    stores: STORES.map((one) => (one.id === "postgres" ? this.#tapped(one) : one)),
-  };
-  /** Without the tap. Undefined: the service has no PostgreSQL. */
+  /** The options with which to start the environment of the suite. */
+  readonly options;
+  readonly windows = new WriteWindows();
+  /** The URL of the service's database, without the tap. Undefined if the service has no PostgreSQL. */
   url: string | undefined;
+  /** The names of the service's tables and sequences. */
+  relations: ReadonlySet<string> = new Set();
+  /** When the last statement was completed, by `performance.now()`. */
+  activeAt = 0;
+  /** The URL of the server, if it belongs to the user. */
+  readonly #shared: string | undefined;
   #sessions: TappedSession[] = [];
   /** By process, or by "" for all: the database of its last session that has ended. */
   readonly #lastDatabases = new Map<string, string>();
+  readonly #rules: SessionRules = {
+    open: async (wanted) => {
+      const name = this.#shared ? ownDatabaseFor(wanted, this.#main) : wanted;
+      await this.#create(name);
+      return name;
+    },
+    // Until the first reset, only the service and its migration are connected.
+    refusalOf: (sql) => (this.#shared && this.#known ? refusalOf(sql, this.#main) : undefined),
+    completed: (...statement) => {
+      this.activeAt = performance.now();
+      this.windows.note(...statement);
+    },
+  };
   readonly #tap = createServer({ noDelay: true }, (client) => {
     this.#forgetEnded();
-    this.#sessions.push(new TappedSession(client, new URL(this.url ?? ""), (name) => this.#create(name)));
+    this.#sessions.push(new TappedSession(client, new URL(this.url ?? ""), this.#rules));
   });
   readonly #queue = new SerialQueue();
-  /** Undefined until the template exists. */
+  /** The databases that exist. Undefined until the first reset. */
   #known: Set<string> | undefined;
-  readonly #ended = { writes: 0, activeAt: 0 };
 
-  /** How many statements have changed rows. */
-  get writes(): number {
-    return this.#sessions.reduce((sum, { writes }) => sum + writes, this.#ended.writes);
+  constructor(database: Backend) {
+    this.#shared = urlOf(database)[0];
+    this.options = { database, stores: STORES.map((one) => (one.id === "postgres" ? this.#tapped(one) : one)) };
   }
 
-  /** When the last statement came, by `performance.now()`. */
-  get activeAt(): number {
-    return Math.max(this.#ended.activeAt, ...this.#sessions.map(({ activeAt }) => activeAt));
-  }
-
-  /** The first call keeps the present state of the server, and each later one brings it back. */
+  /** The first call saves the migrated database as a template. Each later call drops the suite's databases. */
   async reset(): Promise<void> {
-    await using admin = await this.#open("postgres");
-    const main = this.#main;
+    if (this.url === undefined) return;
+    const [main, template, isFirst] = [this.#main, this.#template, this.#known === undefined];
+    if (isFirst) {
+      await using session = await this.#open(main);
+      this.relations = new Set((await session.query(RELATION_NAMES)).rows.map(({ name }) => name));
+    }
+    await using admin = await this.#openAdmin();
     await admin.query("select pg_terminate_backend(pid, 1000) from pg_stat_activity where datname = $1", [main]);
     const names = async (): Promise<string[]> => (await admin.query(DATABASES)).rows.map(({ name }) => name);
-    const isFirst = this.#known === undefined;
+    const isOwn = (name: string) => (this.#shared ? name.includes(main) : !/^(postgres|template[01])$/.test(name));
     for (const name of isFirst ? [] : await names())
-      if (![TEMPLATE, "postgres", "template0", "template1"].includes(name))
+      if (isOwn(name) && name !== template)
         await admin.query(`drop database ${admin.escapeIdentifier(name)} with (force)`);
-    await admin.query(`create database ${isFirst ? TEMPLATE : main} template ${isFirst ? main : TEMPLATE}`);
+    await admin.query(`create database ${isFirst ? template : main} template ${isFirst ? main : template}`);
     this.#known = new Set(await names());
     this.#forgetEnded();
     this.#lastDatabases.clear();
@@ -83,7 +95,7 @@ export class SuiteDatabase implements Disposable {
     const isOwn = (one: TappedSession) => one.process === process;
     const isNamed = this.#sessions.some(isOwn) || this.#lastDatabases.has(process);
     const candidates = this.#sessions
-      .filter((one) => (isNamed ? isOwn(one) : !one.process.startsWith("idemproof-")) && one.activeAt > 0)
+      .filter((one) => (isNamed ? isOwn(one) : !isNamedByHook(one)) && one.activeAt > 0)
       .sort((one, other) => other.activeAt - one.activeAt);
     // A test may keep a session for creating databases.
     const usable = candidates.filter(({ database }) => database === candidates[0]?.database);
@@ -92,12 +104,14 @@ export class SuiteDatabase implements Disposable {
     const session = idle.find(({ isInTransaction }) => isInTransaction) ?? idle[0];
     if (session !== undefined)
       return { database: session.database, value: (sql) => session.value(sql), [Symbol.asyncDispose]: async () => {} };
-    const database = usable[0]?.database ?? this.#lastDatabases.get(isNamed ? process : "") ?? this.#main;
-    // It must not stay open, because the suite may drop its database.
+    const used = usable[0]?.database ?? this.#lastDatabases.get(isNamed ? process : "");
+    const database = used ?? this.#main;
+    // This connection must not stay open, because the suite may drop its database.
     const own = await this.#open(database);
     await own.query("set timezone = 'UTC'; set lock_timeout = 1000");
     return {
       database,
+      isDefault: used === undefined,
       value: async (text) => (await own.query({ text, rowMode: "array" })).rows[0]?.[0],
       [Symbol.asyncDispose]: () => own[Symbol.asyncDispose](),
     };
@@ -112,6 +126,10 @@ export class SuiteDatabase implements Disposable {
     return new URL(this.url ?? "").pathname.slice(1);
   }
 
+  get #template(): string {
+    return `${this.#main}_template`;
+  }
+
   #tapped(store: StartedStore): StartedStore {
     const start: StartedStore["start"] = async (...args) => {
       const server = await store.start(...args);
@@ -119,7 +137,7 @@ export class SuiteDatabase implements Disposable {
       this.url = server.url;
       await once(this.#tap.listen(0, "127.0.0.1"), "listening");
       const port = String((this.#tap.address() as AddressInfo).port);
-      return { ...server, url: Object.assign(new URL(server.url), { port }).href };
+      return { ...server, url: Object.assign(new URL(server.url), { hostname: "127.0.0.1", port }).href };
     };
     return { ...store, start };
   }
@@ -128,8 +146,8 @@ export class SuiteDatabase implements Disposable {
   async #create(name: string): Promise<void> {
     if (this.#known === undefined || this.#known.has(name)) return;
     const create = async (): Promise<void> => {
-      await using admin = await this.#open("postgres");
-      await admin.query(`create database ${admin.escapeIdentifier(name)} template ${TEMPLATE}`);
+      await using admin = await this.#openAdmin();
+      await admin.query(`create database ${admin.escapeIdentifier(name)} template ${this.#template}`);
     };
     // If the suite has created it, that is right too. The server tells the suite any other error.
     await this.#queue.run(create).catch(() => undefined);
@@ -138,12 +156,14 @@ export class SuiteDatabase implements Disposable {
 
   #forgetEnded(): void {
     const ended = this.#sessions.filter(({ isOpen }) => !isOpen).sort((one, other) => one.activeAt - other.activeAt);
-    for (const { process, database, writes, activeAt } of ended) {
+    for (const { process, database, activeAt } of ended) {
       if (activeAt > 0 && database !== "postgres") this.#lastDatabases.set(process, database).set("", database);
-      this.#ended.writes += writes;
-      this.#ended.activeAt = Math.max(this.#ended.activeAt, activeAt);
     }
     this.#sessions = this.#sessions.filter((one) => !ended.includes(one));
+  }
+
+  #openAdmin(): Promise<PostgresSession> {
+    return this.#shared ? openServerSession(this.#shared, {}) : this.#open("postgres");
   }
 
   #open(database: string): Promise<PostgresSession> {

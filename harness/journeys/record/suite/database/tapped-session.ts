@@ -7,48 +7,59 @@ import { BodyReader, type Message, MessageReader, message } from "../../../../st
 
 /** The codes of the requests for TLS and for GSSAPI encryption. */
 const ENCRYPTION = [80_877_103, 80_877_104];
-/** In a row, after the number of its columns and the length of the first one. */
+/** The offset of the first value in a DataRow message. */
 const VALUE_AT = 6;
+/** Where a startup message has the version of the protocol. */
+const VERSION = { from: 4, to: 8 };
 const WRITE_TAG = /^(INSERT|UPDATE|DELETE|MERGE) .*[1-9]\d*$/;
-/** They end with the savepoint or the statement. */
+/** These settings of Idemproof's own query end with its savepoint or its statement. */
 const SETTINGS = `set local role none; set local lock_timeout = 1000; set local statement_timeout = 5000;
   set local timezone = 'UTC'; set local datestyle = 'ISO'; set local extra_float_digits = 3; set local jit = off`;
 
 interface OwnQuery {
-  /** How many ReadyForQuery messages belong to it. */
+  /** How many ReadyForQuery messages the query still waits for. */
   left: number;
   value: string;
   error?: string | undefined;
   readonly end: () => void;
 }
 
+/** What a session tells the server's tap, and asks of it. */
+export interface SessionRules {
+  /** The login waits for this. It resolves to the database that the session gets in place of the wanted one. */
+  open(database: string): Promise<string>;
+  /** Returns why a statement must not reach the server, or undefined if it may. */
+  refusalOf(sql: string): string | undefined;
+  completed(session: TappedSession, sql: string, hasChangedRows: boolean): void;
+}
+
 export class TappedSession {
   database = "";
-  /** Its `application_name`. */
+  /** The `application_name` of the connection. */
   process = "";
   /** When the client last sent something, by `performance.now()`. */
   activeAt = 0;
-  /** How many of its statements have changed rows. */
-  writes = 0;
   readonly #client: Socket;
   readonly #server: Socket;
-  readonly #prepare: (database: string) => Promise<void>;
+  readonly #rules: SessionRules;
+  /** The SQL of each prepared statement, by its name. */
+  readonly #prepared = new Map<string, string>();
+  /** The statements that the client has sent since the server was last ready. */
+  readonly #running = new Set<string>();
   readonly #ofClient = new MessageReader(false);
   readonly #ofServer = new MessageReader(true);
-  #hasBegun = false;
   /** As in ReadyForQuery: idle, in a transaction, or in a failed one. */
   #status = "I";
   /** How many ReadyForQuery messages the client waits for. */
-  #due = 1;
+  #awaited = 1;
   #isInBatch = false;
   #hasSaidGoodbye = false;
   #own: OwnQuery | undefined;
 
-  /** The login waits for `prepare`, which gets the name of the database. */
-  constructor(client: Socket, server: URL, prepare: (database: string) => Promise<void>) {
+  constructor(client: Socket, server: URL, rules: SessionRules) {
     this.#client = client;
-    this.#server = connect({ host: server.hostname, port: Number(server.port), noDelay: true });
-    this.#prepare = prepare;
+    this.#server = connect({ host: server.hostname, port: Number(server.port || 5432), noDelay: true });
+    this.#rules = rules;
     this.#listen(client, this.#server, (bytes) => this.#fromClient(bytes));
     this.#listen(this.#server, client, (bytes) => this.#fromServer(bytes));
     this.#server.on("close", () => this.#own?.end());
@@ -59,7 +70,7 @@ export class TappedSession {
   }
 
   get isIdle(): boolean {
-    return this.#due === 0 && !this.#isInBatch && this.#own === undefined;
+    return this.#awaited === 0 && !this.#isInBatch && this.#own === undefined;
   }
 
   get isInTransaction(): boolean {
@@ -94,22 +105,37 @@ export class TappedSession {
       try {
         take(bytes);
       } catch {
-        // It does not speak the protocol, and the server would end it too.
+        // The client does not speak PostgreSQL's protocol, so the server would close the connection too.
         this.destroy();
       }
     });
   }
 
-  /** The bytes go on before they are read, because every statement of the suite waits here. */
   #fromClient(bytes: Buffer): void {
-    if (this.#hasBegun) this.#server.write(bytes);
+    const passed: Buffer[] = [];
     for (const one of this.#ofClient.read(bytes)) {
       if (one.type === "") return void this.#begin(one);
-      if ("QSF".includes(one.type)) this.#due += 1;
+      const refusal = this.#rules.refusalOf(this.#noteStatement(one));
+      if (refusal !== undefined) return void this.#client.end(message("E", `SFATAL\0C42501\0M${refusal}\0`));
+      passed.push(one.bytes);
+      if ("QSF".includes(one.type)) this.#awaited += 1;
       if ("QSFPBED".includes(one.type)) this.#isInBatch = "PBED".includes(one.type);
       this.#hasSaidGoodbye = one.type === "X";
       this.activeAt = performance.now();
     }
+    this.#server.write(Buffer.concat(passed));
+  }
+
+  /** Returns the SQL of a Query, Parse, or Bind message, and "" for any other message. */
+  #noteStatement(one: Message): string {
+    if (!"QPB".includes(one.type)) return "";
+    const body = new BodyReader(one);
+    const [first, second] = [body.text(), body.text()];
+    if (one.type === "P") this.#prepared.set(first, second);
+    const sql = one.type === "Q" ? first : (this.#prepared.get(one.type === "P" ? first : second) ?? "");
+    if (this.isIdle) this.#running.clear();
+    this.#running.add(sql);
+    return sql;
   }
 
   #begin(first: Message): void {
@@ -120,8 +146,13 @@ export class TappedSession {
     this.database = parameters.get("database") ?? parameters.get("user") ?? "";
     this.process = parameters.get("application_name") ?? "";
     this.#ofClient.beginTyped();
-    this.#hasBegun = true;
-    void this.#prepare(this.database).then(() => this.#server.write(first.bytes));
+    // A request to cancel a statement has no parameters.
+    if (!parameters.has("user")) return void this.#server.write(first.bytes);
+    void this.#rules.open(this.database).then((database) => {
+      this.database = database;
+      const texts = Buffer.from(`${[...parameters.set("database", database)].flat().join("\0")}\0\0`);
+      this.#server.write(message("", Buffer.concat([first.bytes.subarray(VERSION.from, VERSION.to), texts])));
+    });
   }
 
   #fromServer(bytes: Buffer): void {
@@ -131,8 +162,9 @@ export class TappedSession {
       // A notification is meant for the test.
       if (this.#own !== undefined && one.type !== "A") this.#takeOwn(one, this.#own);
       else if (!isPassed) this.#client.write(one.bytes);
-      else if (one.type === "Z") [this.#status, this.#due] = [new BodyReader(one).byte(), this.#due - 1];
-      else if (one.type === "C" && WRITE_TAG.test(new BodyReader(one).text())) this.writes += 1;
+      else if (one.type === "Z") [this.#status, this.#awaited] = [new BodyReader(one).byte(), this.#awaited - 1];
+      else if (one.type === "C")
+        this.#rules.completed(this, [...this.#running].join(";"), WRITE_TAG.test(new BodyReader(one).text()));
     }
   }
 

@@ -4,13 +4,20 @@ import type { Row, StoreState, TableState } from "../../../../model/run/store-st
 import { tableOf } from "../../../../model/run/table-state.ts";
 import { readSchema } from "../../../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../../../stores/postgres/session.ts";
-import type { RowSource } from "./suite-database.ts";
+
+/** Sends queries that have one value. */
+export interface RowSource extends AsyncDisposable {
+  readonly database: string;
+  /** The test has not connected yet, so this is the migrated database of which it will get a copy. */
+  readonly isDefault?: boolean;
+  value(sql: string): Promise<string>;
+}
 
 /** By table: its rows in PostgreSQL's text form, such as `(1,"a b",)`. A table without rows is left out. */
 export type RowTexts = Readonly<Record<string, readonly string[]>>;
 
 export interface TestRows {
-  /** With the empty tables. */
+  /** The rows of each table, also of the empty ones. */
   readonly tables: Readonly<Record<string, readonly Row[]>>;
   /** The next value of each sequence. */
   readonly counters: Readonly<Record<string, string>>;
@@ -20,7 +27,7 @@ const NAME = "case nspname when 'public' then relname::text else nspname || '.' 
 const RELATIONS = `pg_class t join pg_namespace space on space.oid = relnamespace
   where t.oid >= 16384 and relpersistence <> 't' and not relispartition`;
 
-/** Its value is the query for the rows. Most tables of a large product never get a page. */
+/** This query builds the query for all rows. It leaves out tables of size 0, which most tables of a large product are. */
 const ROWS_QUERY = `
   select coalesce('select json_object_agg(name, list)::text from (' || string_agg(
     format('select %L, array(select _row::text from %s %I.%I _row order by 1)',
@@ -34,6 +41,8 @@ const SHAPE = `select json_build_object(
     from ${RELATIONS} and relkind in ('r', 'p')),
   'counters', (select json_object_agg(${NAME}, (pg_sequence_last_value(t.oid)::numeric + 1)::text)
     from ${RELATIONS} and relkind = 'S'))::text`;
+
+export const RELATION_NAMES = `select ${NAME} as name from ${RELATIONS} and relkind in ('r', 'p', 'S')`;
 
 const CELL = /[(,]("(?:[^"]|"")*"|[^,)]*)/g;
 
@@ -80,8 +89,9 @@ export function withTestRows(state: StoreState, rows: TestRows, added: Readonly<
   return { ...state, tables: new Map(tables), counters: new Map(counters) };
 }
 
-/** Changes with each table and column of the service. */
-export async function schemaDigestOf(url: string): Promise<string> {
+/** The digest changes with each table and column of the service. */
+export async function schemaDigestOf(url: string | undefined): Promise<string> {
+  if (url === undefined) return "";
   await using session = await PostgresSession.open(url);
   const { tables } = await readSchema(session);
   const shapes = tables.map(({ name, columns }) => [name, columns.map((one) => [one.name, one.type])]);

@@ -2,12 +2,18 @@
  * What a hook tells Idemproof. It writes each message as a file, and waits until that file is gone. So it needs no
  * socket, which tests often mock.
  */
-import type { Row } from "../../../../model/run/store-state.ts";
+
+import { grouped } from "../../../../core/grouped.ts";
+import type { SentRequest, TextResponse } from "../../../../model/run/suite-requests.ts";
+import { contentIn } from "../../request-content.ts";
+
+/** The ids that later requests use are near the start of a response. */
+const RESPONSE_BYTES_MAX = 65_536;
 
 interface OfRequest {
-  /** It is also the `application_name` of that process's connections, where the driver reads `PGAPPNAME`. */
+  /** The name of the test process. It is also the `application_name` of its connections, where the driver reads `PGAPPNAME`. */
   readonly process: string;
-  /** Unique in its process. */
+  /** The number of the request, unique in its process. */
   readonly id: number;
 }
 
@@ -16,25 +22,22 @@ export interface BeforeMessage extends OfRequest, Pick<SentRequest, "method" | "
   readonly step: "before";
 }
 
-/** It has responded, and the test does not know that yet. */
+/** The application has responded, and the test has not yet seen the response. */
 export interface AfterMessage extends OfRequest {
   readonly step: "after";
   readonly sent: SentRequest;
+  readonly response: Pick<SentRequest, "headers" | "body">;
   /** The parts of the path that the router took for parameters. */
   readonly params: readonly string[];
 }
 
 export type HookMessage = BeforeMessage | AfterMessage;
 
-export interface SentRequest {
-  readonly method: string;
-  readonly path: string;
-  readonly headers: readonly (readonly [name: string, value: string])[];
-  /** In Base64. */
-  readonly body: string;
-  readonly status: number;
-  /** What the real service will lack, such as `mocks shop.billing.charge`. */
-  readonly replaced?: readonly string[];
-  /** By table: a session or a token for a user whom the test has forced. */
-  readonly addedRows?: Readonly<Record<string, Row>>;
+export function responseIn({ sent: { status }, response }: AfterMessage): TextResponse {
+  const byName = grouped(response.headers, ([name]) => name.toLowerCase());
+  const headers = Object.fromEntries(
+    [...byName].map(([name, same]) => [name, same.map(([, value]) => value).join(", ")]),
+  );
+  const { bytes } = contentIn(Buffer.from(response.body, "base64"), headers["content-encoding"]);
+  return { status, headers, body: bytes.toString("utf8", 0, RESPONSE_BYTES_MAX) };
 }

@@ -15,10 +15,14 @@ const PROCESS = `idemproof-${process.pid}-${threadId}`;
 /** The test goes on after about ten seconds without an answer. */
 const WAIT = { ms: 0.25, times: 30_000 };
 
+const RESPONSE_CHUNKS_MAX = 64;
+
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
 const fastifyParams = new WeakMap<Incoming, object>();
 let count = 0;
-let open: Outgoing | undefined;
+const watched = new WeakSet<Incoming>();
+/** The application that serves each open response. */
+const open = new Map<Outgoing, unknown>();
 
 process.env["PGAPPNAME"] = PROCESS;
 
@@ -27,7 +31,7 @@ Object.defineProperty(http.Server.prototype, "emit", {
   configurable: true,
   writable: true,
   value(event: string, ...args: unknown[]) {
-    if (event === "request") watch(args[0] as Incoming, args[1] as Outgoing);
+    if (event === "request") watch(args[0] as Incoming, args[1] as Outgoing, this.listeners("request")[0]);
     return emit.call(this, event, ...args);
   },
 });
@@ -36,16 +40,18 @@ Object.defineProperty(http.Server.prototype, "emit", {
 channels.subscribe("fastify.initialization", (message) => {
   (message as { fastify: import("fastify").FastifyInstance }).fastify.addHook("onRequest", (request, reply, done) => {
     fastifyParams.set(request.raw, request.params as object);
-    watch(request.raw, reply.raw);
+    watch(request.raw, reply.raw, message);
     done();
   });
 });
 
-function watch(request: Incoming, response: Outgoing): void {
-  // A request during another one goes to a mock server, or would have the rows of both.
-  if (open !== undefined && !open.headersSent && !open.destroyed) return;
+function watch(request: Incoming, response: Outgoing, application: unknown): void {
+  for (const other of open.keys()) if (other.headersSent || other.destroyed) open.delete(other);
+  // While a request is open, a request to another application is a call of the first one to a mock server.
+  if (watched.has(request) || (open.size > 0 && ![...open.values()].includes(application))) return;
   if (typeof request?.push !== "function" || typeof response?.end !== "function") return;
-  open = response;
+  watched.add(request);
+  open.set(response, application);
   const [origin, line] = [
     { process: PROCESS, id: ++count },
     { method: request.method ?? "GET", path: request.url ?? "/" },
@@ -56,17 +62,45 @@ function watch(request: Incoming, response: Outgoing): void {
     if (chunk) chunks.push(Buffer.from(chunk));
     return push.call(request, chunk, encoding);
   };
+  const responseWith = watchResponse(response);
   let hasEnded = false;
   response.end = (...args: unknown[]) => {
     const params = Object.values(fastifyParams.get(request) ?? request.params ?? {}).map(String);
     const body = Buffer.concat(chunks.splice(0)).toString("base64");
     const sent = { ...line, headers, body, status: response.statusCode };
-    if (!hasEnded) tell({ ...origin, step: "after", sent, params });
-    if (open === response) open = undefined;
+    if (!hasEnded) tell({ ...origin, step: "after", sent, params, response: responseWith(args[0]) });
+    open.delete(response);
     hasEnded = true;
     return Reflect.apply(end, response, args);
   };
   tell({ ...origin, ...line, step: "before" });
+}
+
+/** The returned function takes the last chunk of the body, and gives the whole response. */
+function watchResponse(response: Outgoing) {
+  const [chunks, written, { write, writeHead }] = [[] as Buffer[], {}, response];
+  const keep = (chunk: unknown): void => {
+    const isData = typeof chunk === "string" || ArrayBuffer.isView(chunk);
+    if (isData && chunks.length < RESPONSE_CHUNKS_MAX) chunks.push(Buffer.from(chunk as Uint8Array));
+  };
+  response.write = (...args: unknown[]) => {
+    keep(args[0]);
+    return Reflect.apply(write, response, args);
+  };
+  // `getHeaders` lacks the headers that only `writeHead` has set.
+  response.writeHead = (...args: unknown[]) => {
+    Object.assign(
+      written,
+      args.find((one) => typeof one === "object"),
+    );
+    return Reflect.apply(writeHead, response, args);
+  };
+  return (last: unknown) => {
+    keep(last);
+    const all = Object.entries({ ...response.getHeaders(), ...written });
+    const headers = all.map(([name, value]) => [name.toLowerCase(), [value].flat().join(", ")] as const);
+    return { headers: [...new Map(headers)], body: Buffer.concat(chunks).toString("base64") };
+  };
 }
 
 function tell(message: Message): void {

@@ -26,6 +26,7 @@ def patch_django(module: Any) -> None:
         request.params = [*match.args, *match.kwargs.values()] if match else []
         request.end(
             response.status_code,
+            lambda: note_response(request, response),
             lambda: note_settings(request),
             lambda: add_csrf(request, handler),
             lambda: add_login(request, handler, match),
@@ -33,6 +34,13 @@ def patch_django(module: Any) -> None:
         return response
 
     module.ClientHandler.__call__ = call
+
+
+def note_response(request: Request, response: Any) -> None:
+    """Note the headers, the cookies, and the body. A streamed body is left for the test to read."""
+    cookies = [("set-cookie", cookie.OutputString()) for cookie in response.cookies.values()]
+    request.response_headers = [*response.items(), *cookies]
+    request.response_body = b"" if response.streaming else bytes(response.content)
 
 
 def note_settings(request: Request) -> None:

@@ -1,6 +1,7 @@
 """Reports the requests of Flask's test client, which is Werkzeug's. Adds the CSRF token that tests switch off."""
 
 import functools
+import itertools
 import os
 import sys
 from typing import Any, Mapping, Optional
@@ -19,11 +20,27 @@ def patch_werkzeug(module: Any) -> None:
         if body is None or hasattr(app, "status_code"):
             return original(app, environ, *args, **options)
         request = wsgi_request(environ, body)
-        result = original(app, environ, *args, **options)
-        request.end(int(result[1][:3]), lambda: note_params(request, app, environ), lambda: add_csrf(request, app))
-        return result
+        chunks, status, headers = original(app, environ, *args, **options)
+        request.response_headers = list(headers)
+        # A body without a length is a stream, which only the test may read.
+        if any(name.lower() == "content-length" for name, _ in request.response_headers):
+            chunks = note_body(request, chunks)
+        request.end(int(status[:3]), lambda: note_params(request, app, environ), lambda: add_csrf(request, app))
+        return chunks, status, headers
 
     module.run_wsgi_app = run
+
+
+def note_body(request: Request, chunks: Any) -> Any:
+    """Note the first chunk of the response, which is usually all of it. Return the chunks for the test."""
+    from werkzeug.wsgi import ClosingIterator
+
+    rest = iter(chunks)
+    first = list(itertools.islice(rest, 1))
+    request.response_body = b"".join(one for one in first if isinstance(one, bytes))
+    if isinstance(chunks, (list, tuple)):
+        return chunks
+    return ClosingIterator(itertools.chain(first, rest), getattr(chunks, "close", None))
 
 
 def peek_body(environ: Mapping[str, Any]) -> Optional[bytes]:

@@ -12,6 +12,8 @@ from .process import process_name
 
 # A client leaves these characters of a path unescaped.
 SAFE_IN_PATH = "/:@+,;=~"
+# The ids that later requests use are near the start of a response.
+RESPONSE_BYTES_MAX = 65536
 
 _ids = itertools.count(1)
 
@@ -31,6 +33,8 @@ class Request:
         self.params = []  # type: list[object]
         # By table: a session or a token for a user whom the test has forced.
         self.added_rows = {}  # type: Dict[str, Dict[str, str]]
+        self.response_headers = []  # type: list[tuple[str, str]]
+        self.response_body = b""
         # What the real service will lack.
         self.replaced = active_mocks()
         with contextlib.suppress(Exception):
@@ -56,7 +60,12 @@ class Request:
                 "replaced": self.replaced,
                 "addedRows": self.added_rows,
             }
-            tell({"step": "after", **self.origin, "sent": sent, "params": [str(one) for one in self.params]})
+            response = {
+                "headers": [(str(name), str(value)) for name, value in self.response_headers],
+                "body": base64.b64encode(self.response_body[:RESPONSE_BYTES_MAX]).decode(),
+            }
+            params = [str(one) for one in self.params]
+            tell({"step": "after", **self.origin, "sent": sent, "response": response, "params": params})
 
 
 def wsgi_request(environ: Mapping[str, Any], body: bytes) -> Request:

@@ -1,11 +1,12 @@
 """Reports the requests to Starlette and FastAPI. It patches the application, so any client works."""
 
+import contextlib
 import functools
 from typing import Any, Awaitable, Callable, Mapping
 from urllib.parse import quote
 
 from .mocks import name_of
-from .request import SAFE_IN_PATH, Request
+from .request import RESPONSE_BYTES_MAX, SAFE_IN_PATH, Request
 
 Scope = Mapping[str, Any]
 Message = Mapping[str, Any]
@@ -36,13 +37,25 @@ def patch_starlette(module: Any) -> None:
         async def noting_status(message: Message) -> None:
             if message.get("status"):
                 statuses.append(message["status"])
+            with contextlib.suppress(Exception):
+                note_response(request, message)
             await send(message)
 
-        await original(app, scope, noting_body, noting_status)
-        request.params = list(scope.get("path_params", {}).values())
-        request.end(statuses[0] if statuses else 500)
+        try:
+            await original(app, scope, noting_body, noting_status)
+        finally:
+            request.params = list(scope.get("path_params", {}).values())
+            request.end(statuses[0] if statuses else 500)
 
     module.Starlette.__call__ = call
+
+
+def note_response(request: Request, message: Message) -> None:
+    """Note the headers or the part of the body that this message has."""
+    if isinstance(message.get("headers"), (list, tuple)):
+        request.response_headers += [(name.decode(), value.decode("latin-1")) for name, value in message["headers"]]
+    if len(request.response_body) < RESPONSE_BYTES_MAX:
+        request.response_body += message.get("body", b"")
 
 
 def asgi_request(scope: Scope) -> Request:

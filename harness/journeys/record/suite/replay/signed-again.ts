@@ -1,31 +1,35 @@
 /** Signs the tokens and sessions of a request with another key, and makes them new. Tests often have a key of their own. */
 import { createHash, createHmac } from "node:crypto";
 import { inflateSync } from "node:zlib";
-import type { Row } from "../../../model/run/store-state.ts";
-import type { SuiteRequest } from "./harvest.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
+import type { NamedRequest, SuiteRequest } from "../harvest.ts";
 
 const JWT = /(?<![\w-])(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]+/g;
 /** Flask's session, or Flask-WTF's token, which begins as a JSON string does. */
 const ITSDANGEROUS = /(?<![\w.-])(\.?(?:ey|eJ|I)[\w-]+)\.[\w-]{6}\.[\w-]{27}(?![\w.-])/g;
 /** The cookie of express-session and cookie-parser. */
 const EXPRESS = /s%3A([\w%-]+)\.[\w%]{43,}/g;
-/** `session_data` since Django 3.1. */
+/** The format of the column `session_data` since Django 3.1. */
 const DJANGO = /^(\.?)([\w-]+):(\w+):[\w-]{43}$/;
 const DJANGO_SALTS = {
   session: "django.contrib.sessions.SessionStoresigner",
   user: "django.contrib.auth.models.AbstractBaseUser.get_session_auth_hash",
 };
-/** Longer than any run. */
+/** A token that is signed again lives longer than any run. */
 const LIFE_SECONDS = 86_400;
 
-export function signedAgain(request: SuiteRequest, key: string, nowMs = Date.now()): SuiteRequest {
+export function signedAgain<Request extends NamedRequest & Partial<SuiteRequest>>(
+  request: Request,
+  key: string,
+  nowMs = Date.now(),
+): Request {
   const seconds = Math.floor(nowMs / 1000);
   const inText = (text: string): string =>
     text
       .replace(JWT, (token, head, claims) => orSame(token, () => jwt(head, claims, key, seconds) ?? token))
       .replace(ITSDANGEROUS, (_, payload) => itsdangerous(payload, key, seconds))
       .replace(EXPRESS, (cookie, id) => orSame(cookie, () => expressCookie(id, key)));
-  const users = Object.values(request.rows.tables).flatMap((rows) => rows.filter((row) => row["password"]));
+  const users = Object.values(request.rows?.tables ?? {}).flatMap((rows) => rows.filter((row) => row["password"]));
   const inCell = (column: string, cell: string): string =>
     column === "session_data" ? orSame(cell, () => djangoSession(cell, key, users) ?? cell) : inText(cell);
   const inRow = (row: Row): Row => mapped(row, (cell, column) => cell && inCell(column, cell));
@@ -34,12 +38,12 @@ export function signedAgain(request: SuiteRequest, key: string, nowMs = Date.now
     path: inText(request.path),
     headers: request.headers.map(([name, value]) => [name, inText(value)]),
     body: Buffer.from(inText(Buffer.from(request.body, "base64").toString("latin1")), "latin1").toString("base64"),
-    rows: { ...request.rows, tables: mapped(request.rows.tables, (rows) => rows.map(inRow)) },
+    ...(request.rows && { rows: { ...request.rows, tables: mapped(request.rows.tables, (rows) => rows.map(inRow)) } }),
     ...(request.addedRows && { addedRows: mapped(request.addedRows, inRow) }),
   };
 }
 
-/** RFC 7519. Undefined: it has no shared key. */
+/** Signs a JWT (RFC 7519). Returns undefined if its algorithm is not an HMAC. */
 function jwt(head: string, payload: string, key: string, seconds: number): string | undefined {
   const [{ alg }, claims] = [head, payload].map((part) => JSON.parse(Buffer.from(part, "base64url").toString()));
   if (!/^HS(256|384|512)$/.test(alg)) return undefined;

@@ -1,16 +1,18 @@
 /** The values that may be the signing key of the service. Only a replay shows which one is. */
-import { ProjectFiles } from "../../../detect/source/project-files.ts";
-import type { Target } from "../../../model/target/target.ts";
-import { projectOf } from "./test-files.ts";
+
+import { ProjectFiles } from "../../../../detect/source/project-files.ts";
+import type { Target } from "../../../../model/target/target.ts";
+import { testSettingsIn } from "../suite-variables.ts";
+import { projectOf, testFilesIn } from "../test-files.ts";
 
 const KEY_NAME = /secret|signing|(jwt|token|session|cookie|auth|app)_?key/i;
 const OF_OTHERS = /stripe|aws|s3|client|webhook|oauth|captcha|github|google/i;
 const IN_ENV_FILE = /^(?:export )?(\w+)\s*=\s*["']?(.*?)["']?\s*$/gm;
 const QUOTED = /(["'])([^"']{3,})\1(?=\W*$|\W*\s(#|\/\/))/;
-/** Each costs one request for each refused one, until a key has worked. */
+/** Each key costs one more try of each refused request, until a key has worked. */
 const KEYS_MAX = 5;
 
-/** In the order in which they override each other. */
+/** The most likely key comes first: `start.env` wins over the shell, `.env`, and the code. */
 export function signingKeysOf(target: Target): readonly string[] {
   const files = new ProjectFiles(projectOf(target));
   const lines = files.sources.flatMap(({ text }) => text.split("\n").filter((line) => KEY_NAME.test(line)));
@@ -25,4 +27,15 @@ export function signingKeysOf(target: Target): readonly string[] {
     value && KEY_NAME.test(name) && !OF_OTHERS.test(name) && !/^[A-Z_]+$/.test(value) ? value : [],
   );
   return [...new Set(keys)].slice(0, KEYS_MAX);
+}
+
+/** The strings with which a test may have signed a webhook: settings, and literals on lines that speak of signing. */
+export function secretTextsOf(target: Target): readonly string[] {
+  const files = new ProjectFiles(projectOf(target));
+  const lines = [...testFilesIn(files.directory), ...files.sources].flatMap(({ text }) => text.split("\n"));
+  const literals = lines
+    .filter((line) => /secret|hmac|sign|whsec/i.test(line))
+    .flatMap((line) => [...line.matchAll(/(["'`])([^"'`\s]{4,200})\1/g)].map(([, , text = ""]) => text));
+  const settings = [target.file.start?.env ?? {}, testSettingsIn(files), testSettingsIn(files, [".env"])];
+  return [...new Set([...settings.flatMap((one) => Object.values(one)), ...literals])].filter(Boolean);
 }

@@ -1,0 +1,87 @@
+/**
+ * Sends the requests of a suite to the real service, and records them like those of a smoke test. A request first runs
+ * on the rows of its test. If those are unknown or are not enough, it runs after the requests that came before it.
+ * The process of the tests serves no trial, because its mocks may hide a race.
+ */
+import type { SuiteGap } from "../../../../model/run/route-facts.ts";
+import { redacted } from "../../../../model/target/secrets.ts";
+import type { Stage } from "../../../../runner/stage.ts";
+import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import type { Exchanged } from "../../record-test.ts";
+import type { Work } from "../../seen-jobs.ts";
+import type { Harvest, LoggedRequest } from "../harvest.ts";
+import { OrderedReplay } from "./in-order.ts";
+import { replayOnRows } from "./on-rows.ts";
+import { type Refusal, type ReplayResult, WRITES_NOTHING, writtenBy } from "./replay-tools.ts";
+import { openServiceClient } from "./service-client.ts";
+import { Signer } from "./signer.ts";
+
+const REPLACED_MAX = 3;
+
+export interface Replayed {
+  readonly exchanges: readonly (Exchanged & Work)[];
+  /** The routes of which some or all requests did not replay. */
+  readonly gaps: readonly SuiteGap[];
+}
+
+/** `start`: the state of the stores after the start of the service. */
+export async function replay(
+  harvest: Harvest,
+  stage: Stage,
+  target: RestorableTarget,
+  start: Checkpoint,
+  pauseMs: number,
+): Promise<Replayed> {
+  const linker = await stage.loadSuiteLinker?.();
+  if (linker === undefined) throw new Error("this stage was opened without journeys");
+  await using client = await openServiceClient(stage, target, pauseMs, linker);
+  const tell = (index: number, count: number) =>
+    stage.trialWatch?.tell(`sending the requests of the suite to the service: ${index + 1} of ${count}`);
+  const tools = { target, start, client, linker, signer: new Signer(stage.target, linker), tell };
+  const onRows = await replayOnRows(harvest.ways, tools);
+  const tested = writingRoutesIn(onRows);
+  const open = [
+    ...onRows.refusals.flatMap(({ request, reason }) => (reason === WRITES_NOTHING ? [] : request)),
+    ...harvest.gaps,
+  ];
+  // Without rows, only a replay shows which routes write.
+  const isWanted = ({ route }: LoggedRequest) =>
+    harvest.ways.length === 0 || (!tested.has(route) && open.some((one) => one.route === route));
+  const inOrder = harvest.log.some(isWanted)
+    ? await new OrderedReplay(harvest.log, tools).replay(isWanted)
+    : { sequences: [], refusals: [] };
+  const ordered = writingRoutesIn(inOrder);
+  const refusals = [
+    ...onRows.refusals.filter(({ request }) => !ordered.has(request.route)),
+    ...inOrder.refusals,
+  ].filter(({ request: { route }, reason }) => reason !== WRITES_NOTHING || !(tested.has(route) || ordered.has(route)));
+  const untried = harvest.gaps.filter(
+    ({ route }) => !ordered.has(route) && refusals.every(({ request }) => request.route !== route),
+  );
+  return {
+    exchanges: [...onRows.sequences, ...inOrder.sequences].flatMap((accepted, sequence) =>
+      accepted.map(({ exchange, request: { route, formerRoute } }) => ({
+        ...exchange,
+        inSuite: { route, formerRoute, sequence },
+      })),
+    ),
+    gaps: [...refusals.map(gapOf), ...untried].map((gap) => ({ ...gap, reason: redacted(gap.reason, stage.secrets) })),
+  };
+}
+
+function writingRoutesIn({ sequences }: ReplayResult): ReadonlySet<string> {
+  return new Set(sequences.flat().flatMap((one) => (writtenBy(one).length > 0 ? one.request.route : [])));
+}
+
+function gapOf({ request: { route, replaced = [] }, reason }: Refusal): SuiteGap {
+  if (reason === WRITES_NOTHING) return { route, reason, writesNothing: true };
+  // A replaced login explains most refusals.
+  const named = [...new Set(replaced)].sort(
+    (one, other) => Number(/auth|user/i.test(other)) - Number(/auth|user/i.test(one)),
+  );
+  return {
+    route,
+    reason: named.length === 0 ? reason : `${reason}. The test ${named.slice(0, REPLACED_MAX).join(", and ")}`,
+  };
+}

@@ -1,0 +1,60 @@
+/** Tests often sign with their own key, and signatures expire. Only a replay shows which signature the service accepts. */
+import { isDeepStrictEqual } from "node:util";
+import type { SuiteLinker } from "../../../../model/run/suite-requests.ts";
+import type { Target } from "../../../../model/target/target.ts";
+import type { NamedRequest } from "../harvest.ts";
+import type { Accepted } from "./service-client.ts";
+import { signedAgain } from "./signed-again.ts";
+import { secretTextsOf, signingKeysOf } from "./signing-keys.ts";
+
+export class Signer {
+  readonly #target: Target;
+  readonly #linker: SuiteLinker;
+  readonly #keys: readonly string[];
+  #texts: readonly string[] | undefined;
+  /** The key with which the service has accepted a token. The other keys are then no longer tried. */
+  #known: string | undefined;
+
+  constructor(target: Target, linker: SuiteLinker) {
+    this.#target = target;
+    this.#linker = linker;
+    this.#keys = signingKeysOf(target);
+  }
+
+  /** Sends signed versions of the request until one is accepted. `original`: the request as its test sent it. */
+  async tryEach<Request extends NamedRequest>(
+    request: Request,
+    original: NamedRequest,
+    send: (signed: Request) => Promise<Accepted | string>,
+  ): Promise<Accepted | string> {
+    const texts = () => (this.#texts ??= secretTextsOf(this.#target));
+    const webhooks = this.#linker.signedCopies(request, original, texts, this.#target.file.start?.env ?? {});
+    // A new signature comes first, because an old one may expire during the trials.
+    for (const webhook of webhooks ?? []) {
+      const result = await send({ ...request, ...webhook });
+      if (typeof result !== "string") return result;
+    }
+    const result = await this.#tryKeys(request, send);
+    if (typeof result !== "string" || webhooks === undefined) return result;
+    const seconds = Math.round((Date.now() - request.atMs) / 1000);
+    return `${result}. Its signature is ${seconds} s old, and no new signature was accepted: give the service its webhook secret in start.env`;
+  }
+
+  async #tryKeys<Request extends NamedRequest>(
+    request: Request,
+    send: (signed: Request) => Promise<Accepted | string>,
+  ): Promise<Accepted | string> {
+    let reason: string | undefined;
+    for (const key of this.#known === undefined ? [undefined, ...this.#keys] : [this.#known, undefined]) {
+      const signed = key === undefined ? request : signedAgain(request, key);
+      if (key !== undefined && isDeepStrictEqual(signed, request)) continue;
+      const result = await send(signed);
+      if (typeof result !== "string") {
+        this.#known ??= key;
+        return result;
+      }
+      reason ??= result;
+    }
+    return reason ?? "";
+  }
+}

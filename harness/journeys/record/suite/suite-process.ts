@@ -1,0 +1,75 @@
+/** Runs the command of a suite once, and ends it if it hangs. */
+import { copyFile, mkdir } from "node:fs/promises";
+import { dirname, relative } from "node:path";
+import { counted } from "../../../core/counted.ts";
+import { exitInWords } from "../../../environment/process/exit-in-words.ts";
+import { logText } from "../../../environment/process/log-excerpt.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import { until } from "../../../environment/until.ts";
+import { secretsOf } from "../../../model/target/secrets.ts";
+import type { Target } from "../../../model/target/target.ts";
+import { redactAgain } from "../record-test.ts";
+import type { SuiteDatabase } from "./database/suite-database.ts";
+import { suiteVariablesOf } from "./suite-variables.ts";
+import { failureCountIn, firstErrorIn } from "./test-results.ts";
+
+const WHOLE_MS = 2 * 3_600_000;
+const LOOK_EVERY_MS = 50;
+
+export interface SuiteSetting {
+  readonly target: Target;
+  /** The service, which was started with the options of `database`. */
+  readonly running: RunningTarget;
+  readonly database: SuiteDatabase;
+  readonly signal: AbortSignal;
+  readonly tell: (progress: string) => void;
+  /** Where to keep the output of the suite, if the logs of this environment are temporary. */
+  readonly logCopy?: string;
+}
+
+export interface SuiteEnd {
+  /** The path of the suite's output, from the working directory. */
+  readonly log: string;
+  /** Empty if the suite has passed. */
+  readonly firstError: string;
+  /** Such as `ended with exit code 1 and 4 failing tests`. */
+  readonly end: string;
+  readonly hasPassed: boolean;
+  readonly isHanging: boolean;
+}
+
+/** `hookAt` returns when a hook last sent a message, by `performance.now()`. */
+export async function runSuiteCommand(
+  command: string,
+  { target, running, database, signal, logCopy }: SuiteSetting,
+  timeoutMs: number,
+  hookAt: () => number,
+): Promise<SuiteEnd> {
+  const [service] = running.urls;
+  if (service === undefined || running.commands === undefined) throw new Error("a suite needs a started service");
+  await database.reset();
+  const began = performance.now();
+  const variables = suiteVariablesOf(target, Object.keys(running.databases));
+  const { process, log } = await running.commands.startTest(command, service, variables);
+  const isSilent = () => performance.now() - Math.max(began, hookAt(), database.activeAt) > timeoutMs;
+  await until(() => process.exit !== null || signal.aborted || isSilent(), WHOLE_MS, LOOK_EVERY_MS);
+  const { exit } = process;
+  if (exit === null) await process.signal("SIGKILL");
+  await process.exited;
+  signal.throwIfAborted();
+  await redactAgain(log, secretsOf(target.file));
+  if (logCopy) await mkdir(dirname(logCopy), { recursive: true }).then(() => copyFile(log, logCopy));
+  const output = await logText(log);
+  const [failures, hasPassed] = [failureCountIn(output), exit?.code === 0];
+  const end =
+    exit === null
+      ? `was ended after ${timeoutMs / 1000} s without a request or a statement (if it is only slow, raise its timeoutMs)`
+      : `ended with ${exitInWords(exit)}${failures > 0 ? ` and ${counted(failures, "failing test")}` : ""}`;
+  return {
+    log: relative(".", logCopy ?? log),
+    firstError: hasPassed ? "" : firstErrorIn(output),
+    end,
+    hasPassed,
+    isHanging: exit === null,
+  };
+}

@@ -1,0 +1,28 @@
+/** Names the route of a request of a suite, with the help of the application's router. */
+import type { SourceFile } from "../../../detect/source/project-files.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { routeOf } from "../route-names.ts";
+import type { NamedRequest } from "./harvest.ts";
+
+/** Such as `withdraw`, `wallet.createV2`, or a batch of tRPC: `deposit,withdraw`. */
+const PROCEDURE = /^[a-z](?:[a-zA-Z_.,-]|(?<=[vV])\d)*$/;
+
+export type RouteNamer = (
+  request: HttpRequest,
+  params?: readonly string[],
+) => Pick<NamedRequest, "route" | "formerRoute">;
+
+/**
+ * A parameter of the router is an id, unless it ends the path of a POST and the code of the service spells its value.
+ * Then it selects a procedure, as in `/trpc/:path` and `/orders/:id/:action`.
+ */
+export function routeNamerFor(sources: readonly SourceFile[]): RouteNamer {
+  const words = new Set(sources.flatMap(({ text }) => text.match(/[a-z][\w-]*/gi) ?? []));
+  return (request, params = []) => {
+    const formerRoute = routeOf(request, () => false, params);
+    const [, last = ""] = /^[^?]*\/([^/?]+)\/?(\?|$)/.exec(request.path) ?? [];
+    const isProcedure =
+      request.method === "POST" && PROCEDURE.test(last) && last.split(/[.,]/).every((one) => words.has(one));
+    return { formerRoute, route: isProcedure ? formerRoute.replace(/:id(?=\/?( |$))/, last) : formerRoute };
+  };
+}

@@ -1,0 +1,121 @@
+/**
+ * Finds where the values in the requests of a suite come from. Many tests get the same ids, because each begins with an
+ * empty store. So a value belongs to the latest response that had it, and not to the first.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { AnsweredRequest, RequestLinks, SentRequest, TextResponse } from "../../model/run/suite-requests.ts";
+import { isId, linkByValue, linksByName, tokenLinks } from "../linking/links.ts";
+import { offersIn, valueIn } from "../linking/offers.ts";
+import type { Slot } from "../linking/slots.ts";
+import { type Link, Names, type Step } from "../linking/step.ts";
+import { isAboutAccount, isWrite, lineOf } from "../routes.ts";
+import { sampleOf, sentSlotsOf, withSentSlots } from "./sent-slots.ts";
+
+/** The search for the origin of a value goes back over this many responses that have the value. */
+const ORIGINS_MAX = 20;
+/** A value that a client chooses as the name of an object, such as an email address or the code of a voucher. */
+const CHOSEN_NAME = /^(?![\d.]+$)\S{3,}$/;
+const ID_IN_PATH = /^(?!v\d)[\w-]*\d[\w-]*$/;
+const NO_TOKEN = ["authorization", "Bearer none"] as const;
+
+export class SuiteLinks implements RequestLinks {
+  readonly #requests: SentRequest[];
+  readonly #steps: readonly Step[];
+  /** By value: the requests whose responses have it. */
+  readonly #offering: ReadonlyMap<string, readonly number[]>;
+  /** By value: the writing requests that send it in a field. */
+  readonly #sending: ReadonlyMap<string, readonly number[]>;
+  /** By request, and then by `idOf` its slot. */
+  readonly #links = new Map<number, Map<string, Link>>();
+
+  constructor(requests: readonly AnsweredRequest[]) {
+    this.#requests = [...requests];
+    this.#steps = requests.map(stepOf);
+    this.#offering = indexesByValue(this.#steps.map(({ offers }) => offers));
+    const isChosen = ({ kind, value }: Slot) => (kind === "field" || kind === "query") && CHOSEN_NAME.test(value);
+    this.#sending = indexesByValue(
+      requests.map((one) => (isWrite(sampleOf(one)) ? sentSlotsOf(one).filter(isChosen) : [])),
+    );
+  }
+
+  sourcesOf(index: number): readonly number[] {
+    const links = this.#linksOf(index);
+    const creators = this.#slotsOf(index).flatMap((slot) =>
+      links.has(idOf(slot)) ? [] : this.#creatorOf(slot, index),
+    );
+    return [...new Set([...creators, ...[...links.values()].map(({ step }) => this.#steps.indexOf(step))])];
+  }
+
+  linked(index: number, responses: ReadonlyMap<number, TextResponse>): SentRequest {
+    return withSentSlots(this.#requests[index] as SentRequest, (slot) => {
+      const link = this.#linksOf(index).get(idOf(slot));
+      const response = link && responses.get(this.#steps.indexOf(link.step));
+      return (link && response && valueIn(response, link.source)) ?? undefined;
+    });
+  }
+
+  borrow(index: number, accepted: readonly number[]): boolean {
+    const [request, links] = [this.#requests[index] as SentRequest, this.#linksOf(index)];
+    const steps = accepted.flatMap((one) => this.#steps[one] ?? []);
+    const [token] = tokenLinks(steps.filter((one) => isAboutAccount(one.request)).reverse());
+    // A test that replaces the authentication of the service sends no token.
+    if (token && request.headers.every(([name]) => name !== NO_TOKEN[0]))
+      this.#requests[index] = { ...request, headers: [...request.headers, NO_TOKEN] };
+    const originOf = (slot: Slot): Link | undefined => {
+      if (slot.kind === "header") return /^authorization$|(auth|access).token/.test(slot.name) ? token : undefined;
+      if (slot.kind === "path" ? !ID_IN_PATH.test(slot.value) : !isId(slot.name)) return undefined;
+      return linksByName(slot, steps).find((one) => ![...links.values()].includes(one));
+    };
+    let hasFound = false;
+    for (const slot of this.#slotsOf(index)) {
+      const old = links.get(idOf(slot));
+      const link = old && steps.includes(old.step) ? undefined : originOf(slot);
+      if (link) links.set(idOf(slot), link);
+      hasFound ||= link !== undefined;
+    }
+    return hasFound;
+  }
+
+  #slotsOf(index: number): readonly Slot[] {
+    return sentSlotsOf(this.#requests[index] as SentRequest);
+  }
+
+  #linksOf(index: number): Map<string, Link> {
+    const find = (slot: Slot) => {
+      const earlier = (this.#offering.get(slot.value) ?? []).filter((one) => one < index).slice(-ORIGINS_MAX);
+      const link = linkByValue(
+        slot,
+        earlier.reverse().flatMap((one) => this.#steps[one] ?? []),
+      );
+      return link ? [[idOf(slot), link] as const] : [];
+    };
+    const links = this.#links.get(index) ?? new Map(this.#slotsOf(index).flatMap(find));
+    this.#links.set(index, links);
+    return links;
+  }
+
+  /** The route that first sends a name creates its object, as a sign-up does for a login. Returns its latest use. */
+  #creatorOf({ value }: Slot, index: number): readonly number[] {
+    const routeOf = (one: number): string => lineOf((this.#steps[one] as Step).request);
+    const senders = (this.#sending.get(value) ?? []).filter((one) => one < index);
+    const route = routeOf(senders[0] ?? index);
+    return route === routeOf(index) ? [] : senders.filter((one) => routeOf(one) === route).slice(-1);
+  }
+}
+
+function stepOf(sent: AnsweredRequest): Step {
+  const [request, reply] = [sampleOf(sent), sent.response];
+  const recorded = { host: "", request, cookies: new Map(), isMultipart: false, reply };
+  const offers = offersIn(reply);
+  return { recorded, request, links: [], reply, offers, recordedOffers: offers, given: new Map(), names: new Names() };
+}
+
+function indexesByValue(lists: readonly (readonly { readonly value: string }[])[]): Map<string, readonly number[]> {
+  const all = lists.flatMap((list, index) => list.map(({ value }) => ({ value, index })));
+  const byValue = [...grouped(all, ({ value }) => value)];
+  return new Map(byValue.map(([value, same]) => [value, [...new Set(same.map(({ index }) => index))]]));
+}
+
+function idOf({ kind, name, value }: Slot): string {
+  return `${kind} ${name} ${value}`;
+}
