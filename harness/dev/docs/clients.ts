@@ -1,5 +1,6 @@
-/** The reference for clients: the keys of a client file, the scenarios, and the faults of the mock. */
+/** The reference for clients: the keys of a client file, the scenarios, the invariants, and the faults of the mock. */
 
+import { clientInvariants } from "../../client/judge/invariants/list.ts";
 import { clientScenarios } from "../../client/play/scenarios.ts";
 import { strict } from "../../contracts/strict.ts";
 import { clientSchema } from "../../model/client/client.ts";
@@ -20,6 +21,13 @@ export function clientsPage(): string {
       ["scenario", "what happens", "what must hold"],
       clientScenarios(strict).map(({ id, title, requirement }) => [code(id), text(title), text(requirement)]),
     ),
+    ...Object.entries(clientInvariants).flatMap(([mode, invariants]) => [
+      `## Invariants of ${code(mode)}`,
+      table(
+        ["invariant", "what must hold"],
+        invariants.map(({ id, statement }) => [code(id), text(statement)]),
+      ),
+    ]),
     "## Faults of `serve`",
     table(
       ["fault", "what happens"],

@@ -23,7 +23,11 @@ export async function referencePages(): Promise<readonly Page[]> {
     page("docs/reference/options.md", "the help of harness/cli", await optionsPage()),
     page("docs/reference/target-file.md", "harness/model/target/target.ts", targetFilePage()),
     page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
-    page("docs/reference/client-file.md", "harness/model/client/client.ts and client/play", clientsPage()),
+    page(
+      "docs/reference/client-file.md",
+      "harness/model/client/client.ts, client/play, and client/judge",
+      clientsPage(),
+    ),
     page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
     page("docs/reference/policy.md", "harness/journeys/judge/*policy.ts", policyPage()),
     page("harness/judge/TOLERANCES.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`, tolerancesPage()),

@@ -21,7 +21,7 @@ export const pending = z.strictObject({
   follow: text(/^(header:[\w-]+|body:.+|\/.+)$/, "header:location, or body: and a JSON pointer such as body:/url")
     .default("header:location")
     .describe(
-      "Where that response has the URL of its job: `header:location`, or a place in the body such as `body:/url`. Idemproof asks only the service itself, whichever host the URL names",
+      "Where the 202 response has the URL of its job: `header:location`, or a place in the body such as `body:/url`. Idemproof asks only the service itself, whichever host the URL names",
     ),
   path: text(/^\/[!-~]*\$\{job\}[!-~]*$/, "a path with ${job}, such as /jobs/${job}")
     .optional()

@@ -37,7 +37,9 @@ const read = z
 export const group = z.strictObject({
   setup: setup
     .optional()
-    .describe("Requests that make the object, anew for each trial. The members share their values and ${operation}"),
+    .describe(
+      "Requests that create a new object for each trial of the group. The members share their values and ${operation}",
+    ),
   same: members
     .optional()
     .describe(

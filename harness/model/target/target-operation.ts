@@ -76,7 +76,7 @@ const operationKeys = z.strictObject({
     .string()
     .optional()
     .describe(
-      "With `once`, `scheduled`, or in a group: the user in `callers` who sends it. Default: the first, who also sends each `setup`",
+      "The user from `callers` who sends this operation, if it has `once` or `scheduled` or is in a group. Default: the first user, who also sends each `setup`",
     ),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
