@@ -1,15 +1,15 @@
 /**
- * What the trials of one route have shown so far, on any recording. A failure saves the second plays of the trials that
- * show the same. It saves no first play, unless that is slow: each of them may show another defect.
+ * Remembers the results of one route's trials, so that the same failure is not confirmed twice.
+ * Each trial still runs once, unless it would hang, because it may reveal another defect.
  */
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { TrialFamily, TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 
-/** One cause leaves many different states. So many are confirmed for each family of trials. */
+/** The most failures to confirm per family of trials. One bug can produce many different wrong states. */
 const FAILURES_MAX = 3;
-/** Their requests differ, and each is sent once. */
+/** The families of trials that never send the same request twice. */
 const WITHOUT_REPEAT: readonly TrialFamily[] = ["job-race", "route-race", "pair-race", "limit", "order"];
 
 export interface NamedPlan {
@@ -18,15 +18,18 @@ export interface NamedPlan {
 }
 
 interface FailedPlan extends NamedPlan {
-  /** As in its review. */
+  /** What the trial left wrong, such as `orders: extra`. */
   readonly wrong: readonly string[];
-  /** A client has waited until it gave up. */
+  /** Whether a request of the trial timed out. */
   readonly isSlow: boolean;
   stillFails(): boolean;
 }
 
 export class Findings {
-  /** The numbers of effects after which an error has ended the request as a kill would. */
+  /**
+   * For each injected error that stopped the handler: how many effects it had made.
+   * A kill at that point would test nothing new.
+   */
   readonly stops = new Set<number>();
   readonly #seen: { readonly family: string; readonly review: TrialReview }[] = [];
   #failures: FailedPlan[] = [];
@@ -35,14 +38,14 @@ export class Findings {
     return this.#failures.length;
   }
 
-  /** An earlier trial of its family has ended like this. */
+  /** Whether an earlier trial of the same family had the same result. */
   has(trial: NamedPlan, { level, sites }: TrialReview): boolean {
     const family = familyOf(trial);
     const alike = this.#seen.filter((one) => one.family === family && one.review.level === level);
     return sites.length > 0 && alike.some(({ review }) => sites.every((site) => review.sites.includes(site)));
   }
 
-  /** It contains a trial that has failed, and nothing else is wrong. */
+  /** Whether a simpler trial, which this one includes, has already failed and explains everything that is wrong here. */
   followsFromFailure(trial: NamedPlan, { wrong }: TrialReview): boolean {
     const explained = this.#failures.filter((one) => contains(trial, one)).flatMap((one) => one.wrong);
     return wrong.length > 0 && wrong.every((one) => explained.includes(one));
@@ -56,7 +59,10 @@ export class Findings {
     this.#failures.push(failure);
   }
 
-  /** Later plays may show that a failure was noise. True: there was one, so the trials that it has saved are due. */
+  /**
+   * Drops the failures that later baselines have shown to be noise.
+   * Returns true if any was dropped, so skipped trials must run.
+   */
   dropExplained(): boolean {
     const { length } = this.#failures;
     this.#failures = this.#failures.filter((one) => one.stillFails());
@@ -77,13 +83,16 @@ export class Findings {
     return this.#failures.some(({ identity }) => identity.family === family);
   }
 
-  /** One failure is enough where each second play waits for polls. A recipe plays that trial again. */
+  /**
+   * Whether enough similar failures are confirmed.
+   * One is enough inside a job, where confirming is slow. A rerun of the same trial does not count.
+   */
   hasEnoughLike(trial: NamedPlan): boolean {
     const others = this.#failuresLike(trial).filter(({ plan }) => plan.words !== trial.plan.words);
     return others.length >= FAILURES_MAX || others.some(({ plan }) => isInJob(plan) && isInJob(trial.plan));
   }
 
-  /** Even its first play would probably wait for a timeout. */
+  /** Whether the trial would probably time out, because a similar trial did. */
   wouldHang(trial: NamedPlan): boolean {
     const isAlike = (one: NamedPlan): boolean =>
       familyOf(one) === familyOf(trial) && faultIn(one.plan) === faultIn(trial.plan);
@@ -104,7 +113,7 @@ export function hasKill({ steps }: TrialPlan): boolean {
   return steps.some((step) => step.do === "fail" && (step.fault.id === "kill" || step.fault.thenKills));
 }
 
-/** The races with each other request count apart. */
+/** The key under which similar trials are grouped. Races with different requests get different keys. */
 function familyOf({ plan: { kind, steps }, identity }: NamedPlan): string {
   const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
   return JSON.stringify([identity.family, kind === "repeat", members]);
@@ -114,7 +123,10 @@ function faultIn({ steps: [step] }: TrialPlan): string | undefined {
   return step?.do === "fail" ? (step.fault.form ?? step.fault.id) : undefined;
 }
 
-/** A retry is a repeat too. An expired lease, a disconnect, or a fault beside a duplicate, is a race with that duplicate too. */
+/**
+ * Whether a trial includes the simpler trial `part`.
+ * For example, a retry after a fault includes a plain repeat, and an expired lease includes a race of duplicates.
+ */
 function contains({ plan, identity: { family, hasDuplicate } }: NamedPlan, part: NamedPlan): boolean {
   if (part.identity.family === "repeat") return !WITHOUT_REPEAT.includes(family);
   const isOfJob = plan.steps.flatMap(membersIn).length === 1;

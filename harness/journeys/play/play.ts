@@ -1,4 +1,4 @@
-/** One play of a trial on a checkpoint: its requests, and what has changed since then. */
+/** A play is one run of a trial from a restored checkpoint. This class sends its requests, and reads what they changed. */
 
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
@@ -13,7 +13,7 @@ import { readResponse, varyingFieldsOf } from "./responses/readings.ts";
 import type { RestorableTarget } from "./service/restorable-target.ts";
 import type { Checkpoint } from "./state/checkpoint.ts";
 
-/** A client gives up after this time, plus so many times as long as the recorded request took. */
+/** The client's timeout: `ms`, plus `times` the duration of the recorded request. */
 const GIVES_UP = { ms: 6_000, times: 5 };
 
 export const TOO_MANY_REQUESTS = 429;
@@ -22,16 +22,16 @@ export const TOO_MANY_REQUESTS = 429;
 export interface FixedRequest extends MemberFacts, Caller {
   readonly name: string;
   readonly request: HttpRequest;
-  /** What it got when it was recorded. */
+  /** The response that the request got during the recording. */
   readonly response: Responded;
   readonly tookMs: number;
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
-  /** The fields of its response that each replay must repeat. */
+  /** The response fields with amounts, which a replayed response must repeat. */
   readonly amountFields?: readonly string[];
-  /** The fields of its response that name its new rows. */
+  /** The response fields that hold the ids of the rows that the request created. */
   readonly idFields?: readonly string[];
-  /** Only for a check of the contract: what the history says about its attempts. */
+  /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
   readonly attempt?: Partial<Attempt>;
 }
 
@@ -47,16 +47,16 @@ export interface PlaySetting {
   readonly tools: TrialTools;
   readonly target: RestorableTarget;
   readonly main: FixedRequest;
-  /** How many replicas serve its requests. */
+  /** The number of replicas over which the requests are spread. */
   readonly replicas: number;
-  /** The longest pause in the work after a response. */
+  /** How long the service must be idle before the work after a response counts as finished. */
   readonly quietMs: number;
-  /** The fields of responses that have varied without a fault. Each play adds to them. */
+  /** The response fields that have varied without a fault. Every run adds to this set. */
   readonly varyingFields: Set<string>;
-  /** The columns whose times the service uses as names, so they do not age. */
+  /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
   requestOf(member: string): FixedRequest;
-  /** A clean play writes there. */
+  /** Whether a baseline run of this route writes to the table. */
   writes(place: string): boolean;
 }
 
@@ -66,23 +66,23 @@ export class Play {
   readonly base: Checkpoint;
   readonly outcomes: Outcome[] = [];
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
-  /** The second request had to wait for the held one. */
+  /** Whether the second request had to wait for a lock of the paused one. */
   wasBlocked = false;
-  /** A client had its success before the stored times became older, so its key may have expired. */
+  /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
-  /** The last client has waited until it gave up. */
+  /** Whether the most recent request timed out. */
   isHanging = false;
-  /** Only if the request did nothing more after its fault: how many effects it had made. A kill there leaves the same. */
+  /** How many effects the request had made when its fault stopped it. Undefined if it went on after the fault. */
   stoppedAfter: number | undefined;
-  /** Its work was unfinished, and an ageing has led to another end. */
+  /** Whether simulating elapsed time changed the outcome of unfinished work. */
   isChangedByAge = false;
-  /** A mock of the team may have responded as it did because of other plays. */
+  /** Whether state from earlier trials may have influenced a mock that the user runs. */
   isDoubtful = false;
   /** The calls to which a mock could only guess the response. */
   guesses: readonly Guess[] = [];
-  /** By column: was its time a stamp of the past when it first aged? Otherwise it was a deadline. */
+  /** For each backdated column: true if it held a past time, and false if it held a future deadline. */
   readonly agedTimes = new Map<string, boolean>();
-  /** The sites that differed at any look, also if a later look found them right. */
+  /** The tables and columns that were wrong at any time during the trial, even if they became correct later. */
   readonly sitesOnTheWay = new Set<string>();
   readonly #members = new Map<string, Member>();
 
@@ -100,9 +100,10 @@ export class Play {
     trialPlans.set(this.trial.marker, plan);
   }
 
-  /** The requests that have no success yet. A member is a request, by its name. */
+  /** The names of the requests that have not yet succeeded. */
   get open(): readonly string[] {
-    // In a generated trial, two payloads compete for one key. The loser must not retry until that key has expired.
+    // In a fuzz trial, two payloads may share an idempotency key.
+    // Once one succeeds, the other must not retry until the key expires.
     const workOf = (name: string) => (isGenerated(this.trial.plan) && this.setting.requestOf(name).key) || name;
     const isDone = (name: string) =>
       this.end.responses.some(({ member, reading }) => workOf(member) === workOf(name) && reading === "success");
@@ -128,7 +129,7 @@ export class Play {
     return member;
   }
 
-  /** Several go at once, to this replica and the next ones. */
+  /** Sends the named requests simultaneously, spread over the replicas from `replica` onwards. */
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
     const { target, tools } = this.setting;
     const replicas = this.trial.plan.crossesReplicas ? tools.stage.running.urls.length : this.setting.replicas;
@@ -156,7 +157,7 @@ export class Play {
     return read;
   }
 
-  /** Sends the member once more. Its response is not added to the trial's `responses`. */
+  /** Sends the named request once more, without adding the response to the trial's `responses`. */
   async repeat(member: string): Promise<ReadResponse | undefined> {
     const [{ responses }, { isHanging }] = [this.end, this];
     const [response] = await this.send([member], this.outcomes.length);
@@ -164,7 +165,10 @@ export class Play {
     return response;
   }
 
-  /** Makes the times that it has stored so much older in all. `wakesQueues`: workers restart, to notice that. */
+  /**
+   * Backdates the timestamps that this trial stored, by `ms` in total.
+   * `wakesQueues` restarts the workers so that they notice.
+   */
   async ageTo(ms: number, wakesQueues = true): Promise<void> {
     const at = this.setting.tools.stage.now();
     const mayMove = (epochMs: number, site: string): boolean => {
@@ -178,7 +182,7 @@ export class Play {
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
   }
 
-  /** Reads the stores. */
+  /** Reads the stores, and returns what has changed since the checkpoint. */
   async look(): Promise<TrialEnd["changes"]> {
     const { target, main } = this.setting;
     const now = await target.checkpoint();
@@ -193,7 +197,7 @@ export class Play {
     return this.end.changes;
   }
 
-  /** As of the last look. */
+  /** The trial's entry for the history, with the changes from the latest call of `look`. */
   record(): RouteTrial {
     const record = this.trial.record({});
     return { ...record, sent: [...record.sent], end: { ...this.end } };

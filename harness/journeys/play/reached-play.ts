@@ -1,13 +1,13 @@
-/** Gives a trial its first play, and tries again if its hold or fault was not reached. */
+/** Runs a trial, and tries again if the service did not reach its breakpoint. */
 
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import type { Played, TrialPlayer } from "./trial-player.ts";
 
-/** A busy machine makes a play miss a late point now and then. */
+/** On a busy machine, a trial sometimes misses a breakpoint in background work, so it gets several tries. */
 const TRIES = 4;
 
-/** `absent`: the service does not have the point, so the trial cannot occur. */
+/** Returns `absent` if the service does not run the step with the breakpoint, and `missed` if all tries failed to hit it. */
 export async function reachedPlay(
   player: TrialPlayer,
   plan: TrialPlan,
@@ -28,8 +28,8 @@ export async function reachedPlay(
 }
 
 /**
- * Call it right after a missed play. The request has done all of its work without the statement that the trial waited for,
- * and with no other write in its place. So that statement is one that comes only sometimes, as when a cache is filled.
+ * Whether the request that has just missed its breakpoint did all its work without that statement,
+ * and without another write in its place. The statement is then optional, such as one that fills a cache.
  */
 async function worksWithoutPoint({ route: { plays }, missedPlay }: TrialPlayer, plan: TrialPlan): Promise<boolean> {
   const step = plan.steps.at(-1);

@@ -1,4 +1,4 @@
-/** The trials of a route so far, in the form that the history stores and the judge reads. */
+/** Assembles the trials of a route so far into the `RouteGroup` that the judge reads. */
 
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -9,14 +9,14 @@ import { rulesOf } from "../../runner/tables/table-rules.ts";
 import type { CleanPlays } from "./clean/clean-plays.ts";
 
 type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
-/** The clean plays know the others. */
+/** The facts that trials update. `groupOf` takes the remaining facts from the baselines. */
 export type Facts = { -readonly [Key in keyof FixedFacts]: FixedFacts[Key] };
 
 export interface RouteSoFar {
   readonly name: string;
   readonly plays: CleanPlays;
   readonly facts: Facts;
-  /** Without the clean ones. */
+  /** The trials so far, without the baseline runs. */
   readonly trials: readonly RouteTrial[];
   readonly omitted: ReadonlySet<string>;
   readonly gaps: readonly CellGap[];
@@ -58,7 +58,10 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
   };
 }
 
-/** Another recording has other ids, so its trials and their clean plays get a story of their own. */
+/**
+ * Labels trials with their recording.
+ * Each recording has other ids, so a trial must be compared only with baselines of the same one.
+ */
 export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
   return trials.map((trial) => ({
     ...trial,

@@ -1,17 +1,17 @@
 /**
- * A play runs one trial on a checkpoint: it restores the stores, sends the requests, and reads what has changed. A
- * restore is fast and exact, so each trial begins in the same state and needs no objects of its own.
+ * Runs the trials of one route. A play is one run of a trial: it restores the stores from a checkpoint, sends the
+ * requests, and reads what has changed. So each trial begins in the same state, and needs no test data of its own.
  *
  * Take the trial "kill `POST /orders` after its commit".
  *
- * 1. restorable-target.ts restores the checkpoint from before the request.
- * 2. play-steps.ts sends the request. gate.ts sees each statement and call, and stops at that commit for the kill.
- * 3. ending/ lets the client retry, waits for jobs, and ages stored times so that leases run out.
- * 4. The judge compares the end with the clean plays of clean-plays.ts. Here the retry has made a second order.
- * 5. That may be chance. So a control shows that a clean play still works, and a second play must fail too.
- * 6. explain-failure.ts looks for a harmless reason, such as a sweep that repairs it later.
+ * 1. service/ restores the checkpoint from before the request.
+ * 2. steps/ sends the request. gate/ intercepts each statement and call, and pauses at that commit for the kill.
+ * 3. ending/ lets the client retry, waits for jobs, and backdates timestamps so that leases expire.
+ * 4. The judge compares the changes (state/) with the baselines (clean/). Here the retry has made a second order.
+ * 5. To rule out chance, a control run must pass without a fault, and a confirmation run must fail again.
+ * 6. follow-up/ looks for a harmless explanation, such as a recovery task that repairs the state later.
  *
- * This file leads those steps for one route. It never imports the judge, and asks it through `RouteJudge`.
+ * This folder never imports the judge, and asks it through `RouteJudge`.
  */
 
 import type { TrialReview } from "../../model/run/route-facts.ts";
@@ -38,15 +38,15 @@ import { Turn } from "./turn.ts";
 export class RouteRun {
   readonly plays: CleanPlays;
   readonly facts: Facts;
-  /** Without the clean ones. */
+  /** The trials so far, without the baseline runs. */
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly gaps: CellGap[] = [];
-  /** The next writing requests of the journey, which may repair what a fault has left. */
+  /** The later writing requests of the recorded test, which may repair the state after a fault. */
   later: readonly FixedRequest[] = [];
   readonly findings: Findings;
   readonly turn = new Turn<Played | null>();
-  /** The number of the last play in which the recorded request did its work. */
+  /** The number of the latest run in which the recorded request was seen to work. */
   #provenIn = 0;
   readonly player = new TrialPlayer(this);
 
@@ -64,7 +64,7 @@ export class RouteRun {
     return groupOf(this);
   }
 
-  /** Keeps the trials on an earlier recording. */
+  /** Copies the results that this route got on an earlier recording of the same test. */
   takeOver(earlier: RouteRun): void {
     const record = earlier.record();
     this.trials = [...trialsApart(record)];
@@ -80,13 +80,13 @@ export class RouteRun {
     return routeJudge;
   }
 
-  /** The request has no effect, such as a page that fills a cache. */
+  /** Whether the request writes only logs, caches, or idempotency keys, and so has no business effect. */
   get writesOnlyRecords(): boolean {
     const { records } = this;
     return this.plays.trials[0]?.end.changes.every(({ place }) => records.includes(place)) ?? false;
   }
 
-  /** The places that the request writes, and that are logs, caches, or records of keys. */
+  /** The logs, caches, and tables of idempotency keys that the request writes. */
   get records(): readonly string[] {
     return this.judge.recordsOf(this.record());
   }
@@ -100,7 +100,7 @@ export class RouteRun {
     this.gaps.push(missedGap(this.player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets)));
   }
 
-  /** The first play with this reference has only met the late write of another trial. */
+  /** Marks a trial as having looked wrong only because of a delayed write from another trial. */
   explain(reference: string): void {
     this.trials = this.trials.map((one) =>
       one.reference === reference ? { ...one, end: { ...one.end, isExplained: true } } : one,
@@ -111,7 +111,7 @@ export class RouteRun {
     return this.findings.hasFailed(family);
   }
 
-  /** Throws `ControlLost`. */
+  /** Checks that the request still behaves as recorded without a fault. Throws `ControlLost` otherwise. */
   control(): Promise<void> {
     return this.player.control();
   }
@@ -129,7 +129,10 @@ export class RouteRun {
     if (this.#provenIn < trialPlans.size) await this.control();
   }
 
-  /** Null: it was not reached, or a trial like it has run into a timeout. `isGuess`: its point may not exist. */
+  /**
+   * Runs and judges a trial. Null if it missed its breakpoint, or was skipped because it would hang.
+   * `isGuess`: a miss is acceptable.
+   */
   async try(plan: TrialPlan, { isGuess = false } = {}): Promise<Played | null> {
     if (!this.findings.wouldHang(this.player.named(plan))) return this.turn.play(plan, () => this.#try(plan, isGuess));
     this.noteGap(
@@ -156,7 +159,10 @@ export class RouteRun {
     return last;
   }
 
-  /** A trial that has ended right may cause a late write. One with a surplus in only its first play may have met one. */
+  /**
+   * Records a passed trial as a possible source of delayed writes.
+   * Extra rows in only its first run may be such a write from another trial.
+   */
   #noteForLateWrites(plan: TrialPlan, { play }: Played, last: Played, atMs: number): void {
     const [route, { strays }] = [this.name, this.plays.target];
     if (last.play !== play && !play.end.isExplained) {
@@ -166,7 +172,7 @@ export class RouteRun {
     strays.noteTrial({ route, plan, beganAtMs: last.play.base.atMs });
   }
 
-  /** Keeps the first play, and gives it a second one if it looks wrong in a new way. */
+  /** Records the first run of a trial, and runs it again for confirmation if it looks wrong in a new way. */
   async #decide(plan: TrialPlan, first: Played): Promise<Played | null> {
     const { findings } = this;
     const trial = this.player.named(plan);
@@ -182,7 +188,7 @@ export class RouteRun {
     if (second === null) return { ...first, review };
     findings.add(trial, second.review);
     if (isWrong(second.review) || second.play.end.healedBy) findings.add(trial, review);
-    // Work that may only be late must not end the search for a failure.
+    // Unfinished work that may still complete is not recorded as a failure, so later trials are still confirmed.
     if (second.review.level === "failure" && !second.play.end.storedIn) {
       const stillFails = (): boolean => this.player.review(second.play).level === "failure";
       findings.addFailure({ ...trial, wrong: second.review.wrong, isSlow: second.play.isHanging, stillFails });
@@ -191,7 +197,7 @@ export class RouteRun {
     return second;
   }
 
-  /** A second play would tell nothing new. */
+  /** Whether earlier trials have already shown this result, so that confirming it would add nothing. */
   #isSeen(trial: NamedPlan, review: TrialReview): boolean {
     const { findings } = this;
     return (
@@ -199,20 +205,23 @@ export class RouteRun {
     );
   }
 
-  /** It looks wrong where another trial of its family has failed, so it may be the same defect or another one. */
+  /** Whether the trial looks wrong after a similar trial has failed, so that it may show the same defect or a new one. */
   #isBesideFailure(trial: NamedPlan, review: TrialReview): boolean {
     const { findings } = this;
     return review.wrong.length > 0 && findings.hasFailedLike(trial) && !findings.followsFromFailure(trial, review);
   }
 
-  /** The other failures of its family are known, and this one would not be. */
+  /**
+   * Whether this result is missing from the file of known failures although similar ones are listed,
+   * so that it would fail CI.
+   */
   #failsGate(trial: NamedPlan, review: TrialReview): boolean {
     const { trialWatch } = this.plays.tools.stage;
     if (!this.#isBesideFailure(trial, review)) return false;
     return trialWatch?.isUnknown?.(this.facts.route, trial.identity, review.wrong) ?? false;
   }
 
-  /** The second play, which alone can fail a route. It follows a control, and has all waits. */
+  /** Reruns a suspicious trial after a control run, with all waits. Only this confirmation can fail a route. */
   async confirm(plan: TrialPlan, first?: Played): Promise<Played | null> {
     await this.control();
     const second = await secondPlay(this.player, plan, first);
@@ -226,7 +235,7 @@ export class RouteRun {
     return { play, review: this.player.review(play) };
   }
 
-  /** True: the play was wrong only because a stored time has aged. That column no longer ages. */
+  /** Whether the trial failed only because a timestamp was backdated. If so, that column is no longer backdated. */
   async #isCausedByAge(plan: TrialPlan, wrong: Play): Promise<boolean> {
     if (plan.kind !== "fault") return false;
     const kept = await learnKeptTimes(this.plays, wrong, async () => {

@@ -1,4 +1,4 @@
-/** Plays one trial to its end, and asks the judge about it. */
+/** Runs one trial to its end, and has the result judged. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isGenerated } from "../../model/run/generated-plan.ts";
@@ -39,24 +39,30 @@ export interface Played {
 interface PlayedRoute extends RouteSoFar {
   readonly findings: Findings;
   readonly judge: RouteJudge;
-  /** The next writing requests of the journey, which may repair what a fault has left. */
+  /** The later writing requests of the recorded test, which may repair the state after a fault. */
   readonly later: readonly FixedRequest[];
 }
 
 export class TrialPlayer {
   readonly route: PlayedRoute;
-  /** The last play, if it did not reach its hold or fault. */
+  /** The most recent run, if it missed its breakpoint. */
   missedPlay: Play | undefined;
-  /** What a fault has left once, and in none of its further plays. The same observation after another fault gets one more play. */
+  /**
+   * The wrong results that appeared once after a fault and in no rerun.
+   * If another fault shows the same result, it gets only one rerun.
+   */
   readonly unconfirmed = new Set<string>();
-  /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
+  /**
+   * Set when a duplicate gets 429 even after a restart.
+   * The service then uses 429 to reject duplicates, and not as a rate limit.
+   */
   #refusesWith429 = false;
 
   constructor(route: PlayedRoute) {
     this.route = route;
   }
 
-  /** Null: a point was not reached, or the play proves nothing. */
+  /** Runs a trial once. Resolves to null if it missed a breakpoint or cannot be judged. */
   async play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const { plays } = this.route;
     const played = await this.#play(plan, isSecond, options);
@@ -111,7 +117,7 @@ export class TrialPlayer {
     return this.#refusesWith429 ? { play, review } : null;
   }
 
-  /** Plays the further clean sequences that may explain the trial, the cheap ones first. */
+  /** Judges a trial after running the additional baselines that might match it, cheapest first. */
   async reviewInFull({ play, review: { sequences } }: Played): Promise<TrialReview> {
     const { plays } = this.route;
     const { plan } = play.trial;
@@ -131,7 +137,10 @@ export class TrialPlayer {
     return this.review(play);
   }
 
-  /** Call it when a play has ended right. A job that a poll finds later is no stray write. */
+  /**
+   * After a correct trial, watches for delayed writes until the next restore.
+   * Writes of a polled job are expected, and ignored.
+   */
   watchUntilRestore(play: Play): void {
     const { name: route, plays } = this.route;
     const { gate, strays } = plays.target;
@@ -147,14 +156,17 @@ export class TrialPlayer {
     };
   }
 
-  /** The places that would fail the play with these changes. A key of Redis may be missing only because time has passed. */
+  /** The writes among `changes` that would fail the trial. For Redis only extra keys count, because others may have expired. */
   wrongWritesOf(play: Play, changes: readonly StateChange[] = play.end.changes): readonly string[] {
     const { wrong } = this.route.judge.review(groupOf(this.route), { ...play.record(), end: { ...play.end, changes } });
     const hasExpired = (one: string): boolean => isInRedis({ table: placeOfWrong(one) }) && !isExtra(one);
     return wrong.filter((one) => placeOfWrong(one) !== RESPONSE && !hasExpired(one));
   }
 
-  /** A control that a stray write may have hit. Throws `ControlLost`. */
+  /**
+   * Checks that the request still behaves as recorded, and tries again if a delayed write may have interfered.
+   * Throws `ControlLost`.
+   */
   async control(): Promise<void> {
     const { name: route, plays } = this.route;
     await control(plays, async () => {
@@ -169,7 +181,7 @@ export class TrialPlayer {
     if (plays.lastControl) this.watchUntilRestore(plays.lastControl);
   }
 
-  /** Lets the timers of earlier plays fire. */
+  /** Sleeps until the timers that earlier trials started in the service have fired. */
   awaitTimers(ms = LATE_WRITE_MS): Promise<void> {
     return sleep(ms, undefined, { signal: this.route.plays.tools.stage.signal });
   }
@@ -182,7 +194,8 @@ export class TrialPlayer {
 
   situationOf(plan: TrialPlan): SituationId {
     const { requests } = this.route.plays;
-    // Without a fingerprint in the contract, another payload is played as a repeat.
+    // If the contract does not compare payloads, a changed payload is planned as a repeat.
+    // It still belongs in the `payload` column.
     const isOtherPayload =
       plan.kind === "repeat" && plan.steps.flatMap(membersIn).some((one) => requests.get(one)?.otherField);
     return isOtherPayload ? "payload" : situationOfFamily(this.named(plan).identity.family, hasKill(plan));

@@ -1,15 +1,18 @@
-/** Lets a route step aside between two trials of a phase. When the phase comes again, no trial is played twice. */
+/**
+ * Gives a route a time slice, and interrupts it between two trials when the time is up.
+ * On resuming, finished trials are not run again.
+ */
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 
 class TurnOver extends Error {}
 
 export class Turn<Result> {
   #endsAt = Infinity;
-  /** Of the turn that was cut short, and of this one. */
+  /** The trial results of the interrupted time slice. `#results` has those of the current one. */
   #earlier = new Map<string, Result>();
   #results = new Map<string, Result>();
 
-  /** False: the time was over before `work` had ended. */
+  /** Runs `work` in a time slice of `mostMs`. Returns false if the time ran out first. */
   async take(mostMs: number, work: () => Promise<unknown>): Promise<boolean> {
     this.#endsAt = performance.now() + mostMs;
     this.#results = new Map();

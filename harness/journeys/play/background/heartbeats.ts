@@ -1,45 +1,45 @@
 /**
- * Finds the sweeps and heartbeats that are too slow to be observed before the first request. They follow a clock, and not the
- * requests. Such a statement is excused only while it keeps its beat and its result, and the stores are compared anyway.
+ * Recognises periodic statements, such as heartbeats, that are too rare to be observed before the first request.
+ * A statement counts as periodic only while its interval and its result stay the same. Its writes are still compared.
  */
 
-/** A faster one is observed before the first request. */
+/** A statement with a shorter period is already recognised while the service idles before the first request. */
 const PERIOD_MS_MIN = 1_000;
-/** A sweep may send one statement for each of its queues. */
+/** Repeats within this time count as one timer tick, because a cleanup task may send one statement per queue. */
 const ROUND_MS = 300;
-/** A timer is this exact on a busy machine. */
+/** The timer jitter to tolerate on a busy machine: a share of the period, plus a fixed time. */
 const SLACK = { share: 0.03, ms: 100 };
 
 export interface Beat {
   readonly process: unknown;
   readonly at: number;
   readonly result: string;
-  /** It has found nothing. */
+  /** Whether the statement matched no rows or keys. */
   readonly isFruitless: boolean;
-  /** A request in flight may have sent it. */
+  /** Whether the handler of a running request may have sent the statement. */
   readonly mayBeAsked: boolean;
 }
 
 interface Round {
   readonly at: number;
   readonly result: string;
-  /** Since the round before it. */
+  /** The time since the previous timer tick. */
   readonly periodMs: number;
   readonly isSteady: boolean;
 }
 
 export class Heartbeats {
-  /** By process and statement. */
+  /** The latest timer tick for each process and statement. */
   readonly #last = new Map<string, Round>();
   readonly #ofRequests = new Set<string>();
   #causedAt = -Infinity;
 
-  /** A request, a job, or a restore can explain the next writes. */
+  /** Records that a request, a job, or a restore happened, so that the next writes are not attributed to a timer. */
   noteCause(at = performance.now()): void {
     this.#causedAt = at;
   }
 
-  /** Equal plays follow each other at a steady pace too, so their statements are never excused. */
+  /** Marks statements as the work of requests. Repeated trials send them at a steady pace, which would look like a timer. */
   noteWork(names: readonly string[]): void {
     for (const name of names) this.#ofRequests.add(name);
   }
@@ -50,7 +50,7 @@ export class Heartbeats {
     return at - last.at < ROUND_MS || isOnBeat(last, at);
   }
 
-  /** True: this one is housekeeping. A write must first have come three times while nothing else happened. */
+  /** Records a statement, and returns whether a timer sent it. A write must first occur three times on an idle service. */
   note(name: string, { process, at, result, isFruitless, mayBeAsked }: Beat): boolean {
     if (this.#ofRequests.has(name)) return false;
     const id = `${process} ${name}`;

@@ -13,7 +13,7 @@ const SEEN = {
   hasWaitingWorkers: false,
 };
 
-/** Is this script housekeeping? As in the gate, any other script counts as a write. */
+/** Returns whether a Redis script counts as background housekeeping. Any other script is recorded as a write. */
 function observe(polls: Polls, key: string, result: string, ms = 0, more = {}): boolean {
   const seen = { ...SEEN, result, at: ms - 100_000, ...more };
   const isHousekeeping = noteStatement(polls, key, readCommand(["evalsha", "f00", "1", key]), seen);

@@ -1,10 +1,11 @@
 /**
- * Tells work from housekeeping, which is what a service sends whether or not a request has come. No play waits for its end,
- * and no trial holds or fails it. What it writes is compared like any other write. Three kinds of evidence count:
+ * Separates the work of requests from housekeeping: the statements that a service sends even without a request. Trials
+ * neither wait for housekeeping nor inject faults into it, but they do compare what it writes. A statement is
+ * housekeeping in three cases:
  *
- * - polls.ts: the statement came before the first request, or again although nothing had happened.
- * - heartbeats.ts: it follows a clock.
- * - It only keeps the books of a queue that has no running job, and it has found nothing.
+ * - polls.ts: it came before the first request, or recurred on an idle service.
+ * - heartbeats.ts: it comes at a fixed interval.
+ * - It only maintains a queue that has no running job, and it has found nothing.
  */
 import { rowsIn } from "../../../store-proxy/held-session.ts";
 import type { Statement } from "../../../store-proxy/statement.ts";
@@ -21,17 +22,17 @@ interface Observation {
   readonly at: number;
   readonly result: string;
   readonly mayHaveWritten: boolean;
-  /** No request has come yet. */
+  /** Whether the service has not yet received its first request. */
   readonly isUnasked: boolean;
-  /** A request in flight may have sent it. */
+  /** Whether the handler of a running request may have sent the statement. */
   readonly mayBeAsked: boolean;
-  /** A poll of its process has found a job in this play. */
+  /** Whether the sending process has picked up a background job during this trial. */
   readonly isInJob: boolean;
-  /** Workers wait in the store, so a job can begin without a poll. */
+  /** Whether workers use blocking reads, such as BRPOP, so that a job can begin without polling. */
   readonly hasWaitingWorkers: boolean;
 }
 
-/** Learns from a statement that has its result. True: it was housekeeping. */
+/** Records a finished statement, and returns whether it was background housekeeping. */
 export function noteStatement(polls: Polls, name: string, statement: Statement, seen: Observation): boolean {
   const { result, mayBeAsked } = seen;
   const isFruitless = statement.namesKeys ? NOTHING.includes(result) : rowsIn(result) === 0;
@@ -43,7 +44,7 @@ export function noteStatement(polls: Polls, name: string, statement: Statement, 
   return polls.has(name) ? polls.isIdle(name, result) : polls.heartbeats.note(name, { ...seen, isFruitless });
 }
 
-/** A client sends a script whole, and later by its hash. A worker polls each of its queues with the same text. */
+/** A stable name for a polling statement. Redis EVAL and EVALSHA get the same name, and each polled queue gets its own. */
 export function pollNameOf({ name, step: { statement } }: Passing): string {
   if (!statement.namesKeys) return name;
   const text = statement.text.replace(/^eval(sha)? /, "eval ");

@@ -1,17 +1,17 @@
-/** Follows the job that a poll has found, and says how much silence ends it. */
+/** Tracks a running background job, and decides how long it must be inactive to count as finished. */
 
-/** After a step at which no clean job has ended, the job may only be slow. */
+/** The inactivity that ends a job: short after its usual last statement, and longer elsewhere, where it may only be slow. */
 const QUIET_MS = { afterLastStep: 20, elsewhere: 400 };
 
-/** A replica, or the name of a worker. */
+/** The index of a replica, or the name of a worker. */
 export type Process = number | string;
 
 export class JobPace {
-  /** The process whose poll last found work in this play. */
+  /** The process that most recently picked up a job in this trial. */
   worker: Process | undefined;
-  /** The steps at which clean jobs have ended. */
+  /** The statements and calls with which jobs have ended when no fault was injected. */
   readonly #lastSteps = new Set<string>();
-  /** The step that came last. Undefined: a breakpoint holds the job, and no other job has begun. */
+  /** The job's latest statement or call. Undefined while the job is paused at a breakpoint and no other job has begun. */
   #step: string | undefined = "";
 
   get quietMs(): number {
@@ -19,12 +19,12 @@ export class JobPace {
     return QUIET_MS[this.#step === undefined || this.#lastSteps.has(this.#step) ? "afterLastStep" : "elsewhere"];
   }
 
-  /** `mayBeOfRequest`: a request runs beside the job, perhaps in its process. */
+  /** Records a statement or call. `mayBeOfRequest`: a concurrent request may have sent it, and not the job. */
   noteStep(process: Process, name: string, mayBeOfRequest: boolean): void {
     if (process === this.worker && (!mayBeOfRequest || this.#lastSteps.has(name))) this.#step = name;
   }
 
-  /** Call it when a clean play has done all of its work. */
+  /** Remembers the job's latest step as a normal end. Call this after a fault-free request has finished all its work. */
   noteEnd(): void {
     if (this.worker !== undefined && this.#step) this.#lastSteps.add(this.#step);
   }

@@ -1,26 +1,29 @@
-/** How long the work of a request pauses after its response. Each trial waits that long, so housekeeping must not count. */
+/**
+ * Measures the pauses in the work that follows a response.
+ * Each trial waits that long, so unrelated background statements must not count.
+ */
 import type { Statement } from "../../../store-proxy/statement.ts";
 
 export interface TimedStep {
   readonly name: string;
-  /** The same in equal plays, even if the text of the statement varies. */
+  /** A coarse form of the statement that stays the same between runs, even if its text varies. */
   readonly kind: string;
-  /** The silence that it has ended. 0 during a request. */
+  /** How long the service was inactive before this step. 0 while a request is running. */
   readonly afterMs: number;
-  /** A worker has sent it, and not a replica. */
+  /** Whether a background worker sent the statement, and not a replica. */
   readonly isOfWorker?: boolean;
-  /** Its result has shown that. */
+  /** Set when the result shows that the statement was background activity, unrelated to the request. */
   isHousekeeping?: true;
 }
 
-/** A poll has found a job. Plays wait for that poll, so the silence before it is no pause. */
+/** Marks the moment at which polling picked up a job. Trials wait for polling separately, so the gap before it is not counted. */
 export const FOUND_JOB: TimedStep = { name: "", kind: "", afterMs: 0 };
 
 export function kindOf({ namesKeys, text, kind, reads, writes }: Statement): string {
   return namesKeys ? `${text.replace(/(sha)? .*/s, "")} ${writes.length}` : `${kind} ${writes} ${reads}`;
 }
 
-/** An equal play has ended alike with the steps `other`. So a step that it lacks is only a part of the silence. */
+/** The longest gap between `steps`. A step that is missing from `other`, an identical run, is incidental and ends no gap. */
 export function longestPauseMs(steps: readonly TimedStep[], other: readonly TimedStep[]): number {
   const usual = new Set(other.flatMap(({ kind, isHousekeeping }) => (isHousekeeping ? [] : kind)));
   let [longestMs, silentMs] = [0, 0];
@@ -33,12 +36,12 @@ export function longestPauseMs(steps: readonly TimedStep[], other: readonly Time
   return longestMs;
 }
 
-/** The steps before a poll has found a job. */
+/** The statements and calls that came before a background job was picked up. */
 export function beforeJob(steps: readonly TimedStep[]): readonly TimedStep[] {
   return steps.includes(FOUND_JOB) ? steps.slice(0, steps.indexOf(FOUND_JOB)) : steps;
 }
 
-/** The name of the last step of a handler that goes on after its response, in two equal plays. */
+/** For a handler that keeps working after its response: the name of the last step that two identical runs share. */
 export function lastLateStepOf(steps: readonly TimedStep[], other: readonly TimedStep[]): string | undefined {
   const ofHandler = (all: readonly TimedStep[]) =>
     beforeJob(all).filter((one) => !one.isHousekeeping && !one.isOfWorker);

@@ -1,34 +1,34 @@
 /**
- * Learns which statements a service sends by itself: those that come again with the same result although nothing has
- * happened. Work has ended when each poll has looked at what was written, so no wait needs a guess.
+ * Learns the polling statements of a service: those that recur with the same result while it is idle.
+ * Background work has ended once every poll has run after the last write, so trials need no fixed sleep.
  */
 
 import type { Statement } from "../../../store-proxy/statement.ts";
 import { Heartbeats } from "./heartbeats.ts";
 
-/** A loop in a job repeats a statement sooner. */
+/** A statement that repeats faster than this is a loop inside a job, and not polling. */
 const PERIOD_MS_MIN = 15;
-/** A job may read several rows with one statement. After the first request, a new poll must recur for this long. */
+/** After the first request, a statement must recur for this long to count as polling, because a job may repeat one too. */
 const RECURS_MS_MIN = 400;
 /** A poll that is this much later than usual has stopped. */
 const LATE = { times: 2, ms: 300 };
-/** A poll that has not come for this long after a restart has named the process which has ended. */
+/** A poll that stays away this long after a restart is gone. Its text probably contained the id of the old process. */
 const GONE = { times: 5, ms: 3_000 };
 const GAPS_KEPT = 12;
 /** Stands for a write whose tables are not known. */
 export const ANY_TABLE = "*";
-/** Stands for a write to Redis. No poll of a table can find it. */
+/** The placeholder for any write to Redis, which a poll of a SQL table cannot see. */
 export const ANY_KEY = "any key";
 
 interface Seen {
   readonly process: unknown;
   readonly at: number;
   readonly result: string;
-  /** No request has come yet, so one observation is enough. */
+  /** Whether the first request is still to come. Until then, a single occurrence marks a statement as polling. */
   readonly isUnasked: boolean;
-  /** It names only the bookkeeping of a queue whose jobs a checkpoint shows. */
+  /** Whether the command touches only the internal keys of a known job queue. */
   readonly isOfQueue?: boolean;
-  /** That queue had no running job, so one observation is enough. */
+  /** Whether the command maintained a queue without a running job. A single occurrence then marks it as polling. */
   readonly isChore?: boolean;
 }
 
@@ -36,7 +36,7 @@ interface Observation {
   readonly at: number;
   readonly result: string;
   readonly epoch: number;
-  /** The first observation in this epoch with this result. */
+  /** When the statement first returned this result after the last request or write. */
   readonly since: number;
 }
 
@@ -44,11 +44,11 @@ interface Poll {
   readonly tables: readonly string[];
   readonly namesKeys: boolean;
   readonly isOfQueue: boolean;
-  /** It was only seen to keep the books of its queue. That does not make the service one that polls for work. */
+  /** Whether the statement was only seen to maintain a queue, which does not show that the service polls for work. */
   isChore: boolean;
-  /** What it gets when there is no work. */
+  /** The results that the poll returns when there is no work. */
   readonly idleResults: Set<string>;
-  /** Infinity: no process has sent it twice yet. */
+  /** The polling interval. Infinity until one process has sent the statement twice. */
   periodMs: number;
   gapsMs: readonly number[];
   sentAt: number;
@@ -59,10 +59,10 @@ export class Polls {
   readonly #polls = new Map<string, Poll>();
   /** The polls that have found work. */
   readonly #fruitful = new Set<Poll>();
-  /** By statement, and then by process. */
+  /** The latest execution of each statement by each process. */
   readonly #last = new Map<string, Map<unknown, Observation>>();
   readonly #writtenAt = new Map<string, number>();
-  /** By statement: the tables of those that came without a request and found nothing, as an idle sweep does. */
+  /** The tables of each statement that ran outside a request and matched no rows, as an idle cleanup task does. */
   readonly #fruitless = new Map<string, readonly string[]>();
   #epoch = 0;
   #startedAt = -Infinity;
@@ -81,7 +81,7 @@ export class Polls {
     return [...this.#polls.values()].some(({ periodMs, isChore }) => periodMs === Infinity && !isChore);
   }
 
-  /** The longest period of a poll that has found work so far, with room for a late one. */
+  /** The longest interval among the polls that have found work, with a margin for delays. */
   get jobPeriodMs(): number {
     return LATE.times * Math.max(0, ...[...this.#fruitful].map(({ periodMs }) => periodMs));
   }
@@ -98,18 +98,18 @@ export class Polls {
     return this.#polls.get(name)?.idleResults.has(result) ?? false;
   }
 
-  /** Something has happened that can explain the next statements. */
+  /** Records outside activity, such as a request, so that the statements after it are not mistaken for polling. */
   disturb(): void {
     this.noteWrite();
     this.heartbeats.noteCause();
   }
 
-  /** A write can explain the next statements too, but it may be a heartbeat itself. */
+  /** Records a write, so that the statements after it are not mistaken for polling. The write may itself be a heartbeat. */
   noteWrite(): void {
     this.#epoch += 1;
   }
 
-  /** `at`: when the reading of the queues began. */
+  /** Records whether all job queues were empty at the time `at`. */
   noteQueues(areEmpty: boolean, at: number): void {
     this.#emptyAt = areEmpty ? at : -Infinity;
   }
@@ -118,7 +118,7 @@ export class Polls {
     for (const table of tables) this.#writtenAt.set(table, performance.now());
   }
 
-  /** A process has started again, so each poll may come back. */
+  /** Records a process restart, after which the known polls get time to reappear. */
   noteStart(at = performance.now()): void {
     this.#startedAt = at;
   }
@@ -140,7 +140,7 @@ export class Polls {
     const isIdle = isUnasked || recurs || isChore;
     if (isIdle && !this.has(name))
       this.#polls.set(name, {
-        // A heartbeat finds no work, so no play waits for it.
+        // PUBLISH and PING cannot pick up work, so trials do not wait for them.
         tables: /^(publish|ping)\b/.test(statement.text) ? [] : tablesOf(statement),
         namesKeys: statement.namesKeys === true,
         isOfQueue,
@@ -158,7 +158,7 @@ export class Polls {
     poll.sentAt = Math.max(poll.sentAt, at);
     if (gapMs < PERIOD_MS_MIN || !poll.idleResults.has(result)) return;
     poll.gapsMs = [...poll.gapsMs, gapMs].slice(-GAPS_KEPT);
-    // A restore or a busy machine delays one poll, so that one gap is too long and the next too short.
+    // Take a quantile of the gaps, because one delayed poll makes one gap too long and the next too short.
     poll.periodMs = poll.gapsMs.toSorted((one, other) => other - one)[Math.floor(poll.gapsMs.length / 3)] ?? gapMs;
   }
 
@@ -166,12 +166,12 @@ export class Polls {
     this.#fruitless.set(name, tablesOf(statement));
   }
 
-  /** The statements on this table that may be sweeps, and that came too seldom to count as polls. */
+  /** The statements on this table that may be periodic cleanups, but ran too rarely to be recognised as polling. */
   rareOn(table: string): readonly string[] {
     return [...this.#fruitless].flatMap(([name, tables]) => (tables.includes(table) && !this.has(name) ? name : []));
   }
 
-  /** A poll of at most this period has not looked at the last writes yet. */
+  /** Whether some poll with an interval up to `periodMsMax` has yet to run after the latest writes. */
   isAnyDue(periodMsMax: number): boolean {
     const { areQueuesEmpty } = this;
     return [...this.#polls.values()].some((poll) => {
@@ -184,7 +184,7 @@ export class Polls {
     });
   }
 
-  /** A poll that names one of these tables, and that has not looked at the last writes. */
+  /** Finds a poll of these tables that is slower than `periodMsMin` and has not run since the latest writes. */
   overdueAt(tables: readonly string[], periodMsMin: number): string | undefined {
     const isOverdue = (poll: Poll): boolean =>
       poll.periodMs > periodMsMin &&

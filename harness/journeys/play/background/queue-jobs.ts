@@ -1,17 +1,20 @@
-/** Waits for the jobs in the queues of a known kind. Their workers can be silent for long, as while they start or fork. */
+/**
+ * Waits for jobs by reading the state of known queue libraries.
+ * Inactivity is not enough, because a worker may be starting or forking.
+ */
 
 import { until } from "../../../environment/until.ts";
 import { JOB_STATES, type JobState, type StoreState } from "../../../model/run/store-state.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
-/** Limit for a job without a fault. Its worker has no ready path, and may still be starting. */
+/** The timeout for a job without a fault. Its worker has no readiness check, and may still be starting. */
 const CLEAN_JOB_MS = 20_000;
 const STALLED_MS = 2_500;
-/** Longer than the restart of a worker and the waits of a second play. */
+/** A delayed job that is due within this time may run during a trial, given worker restarts and waits. */
 const NEAR_MS = 60_000;
 const LOOK_EVERY_MS = 25;
 
-/** Undefined: no store has a queue of a known kind. */
+/** The most urgent state among all queued jobs. Undefined if no store has a known kind of queue. */
 export function jobsIn({ states }: Checkpoint): JobState | undefined {
   return JOB_STATES.find((one) => states.some(({ jobs }) => jobs === one));
 }
@@ -25,14 +28,14 @@ export function hasNearJob({ states }: Checkpoint): boolean {
 export class QueueJobs {
   readonly #checkpoint: () => Promise<Checkpoint>;
   #isKnown = false;
-  /** A job without a fault stayed due, as when no worker runs. */
+  /** Set once a job has timed out without a fault, as when no worker runs. Later waits are then skipped. */
   #isEndless = false;
 
   constructor(checkpoint: () => Promise<Checkpoint>) {
     this.#checkpoint = checkpoint;
   }
 
-  /** Call it with each checkpoint. A service without a queue then costs no reading. */
+  /** Detects a job queue in a checkpoint. Until one is detected, waiting for jobs does not read the stores. */
   note(checkpoint: Checkpoint): void {
     this.#isKnown ||= jobsIn(checkpoint) !== undefined;
   }
@@ -45,12 +48,15 @@ export class QueueJobs {
     return (await this.#state()) !== "none";
   }
 
-  /** A job is due now or in a moment. One that waits for hours, as a nightly job does, is not. */
+  /** Whether a job is due now or soon. A job that is hours away, such as a nightly one, does not count. */
   async areNear(): Promise<boolean> {
     return this.#isKnown && hasNearJob(await this.#checkpoint());
   }
 
-  /** Resolves to false if a job is still due. After a fault it may be stalled, so the wait is short. */
+  /**
+   * Waits until no job is due, and returns false on timeout.
+   * After a fault the timeout is short, because the job may be stalled.
+   */
   async untilDone(isAfterFault = false): Promise<boolean> {
     const limitMs = this.#isEndless ? 0 : isAfterFault ? STALLED_MS : CLEAN_JOB_MS;
     const isDone = await until(async () => (await this.#state()) !== "due", limitMs, LOOK_EVERY_MS);
@@ -58,7 +64,7 @@ export class QueueJobs {
     return isDone;
   }
 
-  /** For a worker that has just started, and takes up stalled and delayed jobs. */
+  /** Waits while a restarted worker picks up stalled and delayed jobs. */
   async untilNone(): Promise<void> {
     await until(async () => !(await this.areNear()), STALLED_MS, LOOK_EVERY_MS);
   }

@@ -1,38 +1,38 @@
 /**
- * A play ends as soon as its state is right, but a timer in the service may write later. That write then lands in another
- * play, or between two. This file collects such observations, and trials/late-writes.ts finds the trial that caused each.
+ * Collects writes that arrive after their trial has ended. A trial ends as soon as its state is correct, but a timer in
+ * the service may write later, during another trial. trials/late-writes.ts then finds the trial that caused each write.
  */
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 
-/** A run waits this long for a late write after its errors. */
+/** How long to wait for a delayed write after the trials that inject errors. */
 export const LATE_WRITE_MS = 3_000;
-/** The cause of a stray write is sought among the trials of this time before it. */
+/** Trials that ended within this time before an unexplained write are its possible causes. */
 const SUSPECT_MS = 6_000;
 
 export interface EndedTrial {
   readonly route: string;
   readonly plan: TrialPlan;
-  /** By `Date.now()`. */
+  /** When the trial began, as a `Date.now()` value. */
   readonly beganAtMs: number;
 }
 
 export interface Observation {
-  /** The route whose play has met the write. */
+  /** The route that was being tested when the unexplained write arrived. */
   readonly route: string;
-  /** Such as `orders: extra`. */
+  /** What the write made wrong, such as `orders: extra`. */
   readonly wrong: readonly string[];
   readonly atMs: number;
-  /** The oldest first. */
+  /** The earlier trials that may have caused the write, oldest first. */
   readonly suspects: readonly EndedTrial[];
-  /** The reference of the trial that the write has made look wrong. */
+  /** The id of the trial that looked wrong because of the delayed write. */
   readonly victim?: string | undefined;
 }
 
 export class StrayWrites {
   readonly observations: Observation[] = [];
-  /** By what was wrong: was its cause found? Each is traced only once. */
+  /** For each unexplained write that was investigated: whether its cause was found. Each is investigated only once. */
   readonly traced = new Map<string, boolean>();
-  /** Looks at the last play once more, before a restore removes what has come since its end. */
+  /** Checks for writes since the previous trial ended, before the next restore erases them. */
   lastLook: (() => Promise<void>) | undefined;
   readonly #ended: (EndedTrial & { readonly endedAtMs: number })[] = [];
 
@@ -40,7 +40,7 @@ export class StrayWrites {
     this.#ended.push({ ...trial, endedAtMs: Date.now() });
   }
 
-  /** `fromMs`: when the play began that has met the write. */
+  /** Records an unexplained write. `fromMs` is the start of the trial during which it arrived. */
   noteObservation(seen: Omit<Observation, "suspects">, fromMs: number): void {
     const suspects = this.#ended.filter(({ endedAtMs }) => endedAtMs > fromMs - SUSPECT_MS);
     if (seen.wrong.length > 0 && suspects.length > 0) this.observations.push({ ...seen, suspects });

@@ -1,4 +1,7 @@
-/** Finds the statements that may clean up keys. They can come too seldom to count as polls, and they often find nothing. */
+/**
+ * Finds the statements that may delete expired idempotency keys.
+ * These often match no rows, and run too rarely to be recognised as polling.
+ */
 import type { Statement } from "../../../store-proxy/statement.ts";
 import { tablesOf } from "./polls.ts";
 
@@ -6,22 +9,22 @@ export interface Sweep {
   readonly name: string;
   readonly tables: readonly string[];
   readonly deletes: boolean;
-  /** When any process last sent it. */
+  /** When any process last sent this cleanup statement. */
   sentAt: number;
-  /** It did not come when a play waited for it, and has not come since. */
+  /** Whether a trial has waited in vain for this cleanup, and the cleanup has not run since. */
   isOverdue: boolean;
 }
 
 export class Sweeps {
   readonly #all = new Map<string, Sweep>();
 
-  /** `isUnasked`: no request is in flight that could have sent it. */
+  /** Records a possible cleanup statement. `isUnasked`: no running request could have sent it. */
   note(
     name: string,
     statement: Statement,
     { at, isUnasked }: { readonly at: number; readonly isUnasked: boolean },
   ): void {
-    // Redis removes its keys by itself.
+    // Redis expires its own keys, and neither a commit nor an insert is a cleanup.
     if (statement.namesKeys || statement.kind === "commit" || statement.text.startsWith("insert")) return;
     const deletes = /\bdelete\b/.test(statement.text);
     const known = this.#all.get(name);

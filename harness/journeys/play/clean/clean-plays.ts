@@ -1,4 +1,7 @@
-/** The clean plays of one route: its requests in turn, without a fault. They show what is right, and that a restore still works. */
+/**
+ * The baselines ("clean plays") of one route: its requests, sent one after another without a fault.
+ * Trials are compared with these results.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../environment/until.ts";
@@ -20,10 +23,10 @@ import type { Checkpoint } from "../state/checkpoint.ts";
 import { takeSteps } from "../steps/play-steps.ts";
 import { isSlight } from "./noise.ts";
 
-/** On a busy machine, the work of a control may come this much later than usual. */
+/** The extra time that a control run gets to finish its work on a busy machine. */
 const LATE_MS = 500;
 const LOOK_EVERY_MS = 15;
-/** So many restarts for the plays of one route are slow if they take this long together. */
+/** A route's restarts count as slow once they reach both this number and this total time. */
 const SLOW = { restarts: 2, ms: 8_000 };
 
 type Changes = readonly StateChange[];
@@ -31,12 +34,12 @@ type Changes = readonly StateChange[];
 export type Start = Pick<TrialPlan, "story" | "start">;
 
 interface CleanPlayOptions extends Pick<RestoreOptions, "skipsIds"> {
-  /** Each request waits for the jobs of the one before it. */
+  /** Whether each request waits for the background jobs of the previous one. */
   readonly isPatient?: boolean;
   readonly agedMs?: number | undefined;
-  /** It waits this long in real time, in which delayed jobs of the checkpoint become due. */
+  /** A real wait after the requests, during which delayed jobs from the checkpoint become due. */
   readonly waitsMs?: number;
-  /** It waits so that keys expire. */
+  /** Whether the purpose of the wait is to let Redis keys expire. */
   readonly outlastsKeys?: boolean;
 }
 
@@ -54,9 +57,12 @@ export interface CleanPlay {
 export class CleanPlays implements PlaySetting {
   readonly target: RestorableTarget;
   readonly main: FixedRequest;
-  /** By name, with the main one. */
+  /** All requests that this route's trials can send, by name, including the request under test. */
   readonly requests = new Map<string, FixedRequest>();
-  /** By story: the name of another state to begin at, such as "after POST /refunds". Undefined is the recorded one. */
+  /**
+   * The starting states by name, such as "after POST /refunds".
+   * The key `undefined` has the state before the recorded request.
+   */
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
   readonly varyingFields = new Set<string>();
   tools: TrialTools;
@@ -66,7 +72,7 @@ export class CleanPlays implements PlaySetting {
   restoring: RestoreOptions = {};
   isInstallerOrSignIn = false;
   lastControl: Play | undefined;
-  /** Slower polls had no work in the recording, so only a patient play waits for them. */
+  /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
   readonly #onOtherReplica = new Set<CleanPlay>();
@@ -95,25 +101,25 @@ export class CleanPlays implements PlaySetting {
     return restarts >= SLOW.restarts && restartsMs > SLOW.ms;
   }
 
-  /** An installer or a sign-in is not worth slow restarts. */
+  /** Whether the route is an installer or a sign-in that needs slow restarts, which it is not worth. */
   get isCostly(): boolean {
     return this.isInstallerOrSignIn && this.hasSlowRestarts;
   }
 
-  /** What is not compared in any play of the main request. */
+  /** The tables and columns that are ignored in every comparison for this route. */
   get varying(): Varying {
     const { noise } = this.target;
     return { ...noise.ofRoute(this.main.route), ...noise.varying };
   }
 
-  /** By route: what else is not compared in a play that has a request of that route. */
+  /** For each other route: the extra tables and columns to ignore when a trial also sends a request to that route. */
   get varyingWith(): Readonly<Record<string, Varying>> {
     const { noise } = this.target;
     const ofRoute = (route: string): Varying => ({ ...noise.ofRoute(route), ...noise.ofRoute(this.main.route, route) });
     return Object.fromEntries(this.#otherRoutesIn([...this.requests.keys()]).map((route) => [route, ofRoute(route)]));
   }
 
-  /** For two plays of these members. */
+  /** Compares the changes of two runs of the requests `members`, and ignores nondeterministic values. */
   differences(actual: Changes, expected: Changes, members: readonly string[] = []): readonly StateDifference[] {
     const others = this.#otherRoutesIn(members).map((route) => this.varyingWith[route]);
     return differencesBetween(actual, expected, Object.assign(this.varying, ...others));
@@ -133,7 +139,7 @@ export class CleanPlays implements PlaySetting {
     return this.trials.some(({ end }) => !end.agedMs && end.changes.some((one) => one.place === place));
   }
 
-  /** Restarts a process on the checkpoint, once for each route. False: nothing new was learned. */
+  /** Restarts a process, once per route, to learn what it writes at startup. Returns false if nothing new was learned. */
   async learnStartWrites(): Promise<boolean> {
     if (this.#hasTriedStart) return false;
     this.#hasTriedStart = true;
@@ -146,7 +152,7 @@ export class CleanPlays implements PlaySetting {
     const checkpoint = this.checkpoints.get(plan.story);
     if (checkpoint === undefined) throw new Error(`${this.main.name} has no checkpoint ${plan.story}`);
     const restoring = { ...this.restoring, ...options };
-    // The memory of the service matters only to a request.
+    // A restart only clears in-memory state, which does not matter when no request is sent.
     if (plan.steps.length === 0) restoring.restarts = false;
     const from = performance.now();
     const base = await this.target.restore(checkpoint, restoring);
@@ -158,14 +164,17 @@ export class CleanPlays implements PlaySetting {
     return new Play(this, plan, base);
   }
 
-  /** A rate limit in memory has counted the earlier plays, so a play that meets one runs again after a restart. */
+  /**
+   * Restores the checkpoint and runs `work`.
+   * After a 429 it retries once with a restart, which resets an in-memory rate limit.
+   */
   async send(plan: TrialPlan, work: (play: Play) => Promise<unknown>, options: RestoreOptions = {}): Promise<Play> {
     const play = await this.begin(plan, options);
     await work(play);
     return play.hasMetRateLimit && !options.restarts ? this.send(plan, work, { ...options, restarts: true }) : play;
   }
 
-  /** Plays it only the first time. */
+  /** Returns the baseline for a sequence of requests. The sequence runs once, and the result is cached. */
   async of(sequence: readonly string[], { story }: Start = {}, options: CleanPlayOptions = {}): Promise<CleanPlay> {
     const id = JSON.stringify([sequence, story, options]);
     const known = this.#played.get(id);
@@ -192,7 +201,7 @@ export class CleanPlays implements PlaySetting {
     return clean;
   }
 
-  /** The end of the last play and its jobs becomes the checkpoint of a story. */
+  /** Waits for background jobs, and saves the current state as a starting point with the name `story`. */
   async keepAs(story: string): Promise<Checkpoint> {
     await this.target.drain(this.quietMs);
     await this.target.settle(this.quietMs, POLL_MS_MAX);
@@ -202,13 +211,13 @@ export class CleanPlays implements PlaySetting {
   }
 
   async lookBeforeJobs(play: Play): Promise<void> {
-    // A queue may have no rows, and a state before its jobs would then equal one that has lost them.
+    // Drain the queues first. Queued jobs may not show as rows, so pending jobs would look the same as lost jobs.
     const isDone = await this.target.drain(this.quietMs);
     const changes = await play.look();
     if (isDone && this.target.gate.job.worker === undefined) play.end.beforeJobs = changes;
   }
 
-  /** Does the main request still do what it did at first? */
+  /** Sends the request under test again without a fault, and returns whether the result still matches its baseline. */
   async control(options: RestoreOptions = {}, replica = 0): Promise<boolean> {
     const { changes, beforeJobs = changes } = (await this.of([this.main.name])).trial.end;
     const play = await this.send(
@@ -230,9 +239,9 @@ export class CleanPlays implements PlaySetting {
     if (isEqual) return true;
     const { noise } = this.target;
     const differences = () => this.differences(play.end.changes, changes);
-    // The first two plays may have agreed by chance, on one connection, or within one minute.
+    // A varying value may have matched by chance in the first two runs, as a connection id or the current minute can.
     if (differences().every(isSlight)) this.learnNoise(play.end.changes, changes);
-    // Another replica may only have a cold cache.
+    // Ignore no further differences for another replica, which may differ only because its cache is cold.
     if (replica > 0) return differences().length === 0;
     const isLastResort = this.target.isLastResort && options.restarts === true;
     const mayVary = (one: StateDifference) =>
@@ -243,7 +252,10 @@ export class CleanPlays implements PlaySetting {
     return differences().length === 0;
   }
 
-  /** Learns the values in new rows that depend on the process, such as its port. That play explains no trial. */
+  /**
+   * Runs the requests on the second replica to learn which inserted values depend on the process, such as its port.
+   * The result is not kept as a baseline.
+   */
   async learnFromOtherReplica(members: readonly string[], start: Start): Promise<void> {
     const clean = await this.of(members, start);
     if (this.replicas === 1 || members.length === 0 || this.#onOtherReplica.has(clean)) return;
@@ -257,13 +269,13 @@ export class CleanPlays implements PlaySetting {
       this.learnVarying(await play.look(), clean.trial.end.changes, { members, only: isSlight });
   }
 
-  /** For two plays of the main request alone. It masks the columns and the expiring keys on which they disagree. */
+  /** Compares two runs of the request under test, and from now on ignores the columns and expiring keys in which they differ. */
   learnNoise(one: Changes, other: Changes): void {
     this.learnVarying(one, other);
     this.target.noise.leaveOutExpiring(this.main.route, this.differences(one, other), other);
   }
 
-  /** Call it after a control. What changes from then on, at places that no request writes, is the work of timers. */
+  /** Watches the idle service after a control run. Changes to tables that no request writes are attributed to timers. */
   async observeTimers(ms: number): Promise<void> {
     const { target } = this;
     const before = await target.checkpoint();
@@ -272,7 +284,7 @@ export class CleanPlays implements PlaySetting {
     target.noise.noteTimers(differencesBetween(changes, [], {}));
   }
 
-  /** What two equal plays of these members write differently is not compared. A state is never random. */
+  /** Marks the columns that differ between two identical runs as nondeterministic. A readable status column is never marked. */
   learnVarying(one: Changes, other: Changes, { members = [], only = () => true }: Learning = {}): void {
     const others = this.#otherRoutesIn(members);
     const learned = (others.length > 0 ? others : [undefined]).map((to) =>
@@ -296,11 +308,11 @@ function wayOfVarying(difference: StateDifference): Varying[string] | undefined 
   if (laterBy !== undefined) return "time";
   if (/status|state/i.test(column) && !actual.startsWith("[")) return undefined;
   if (![actual, expected].includes(change.was?.[column] ?? "")) return "value";
-  // An amount that only one play has moved is a difference in its work.
+  // An amount that only one run has changed is a real difference, so only hashed text may be ignored here.
   return actual.startsWith("[") ? "write" : undefined;
 }
 
-/** How many writing calls the service made to its dependencies in a clean play. */
+/** How many writing calls the service made to its dependencies in a baseline run. */
 export function callCountOf({ points }: CleanPlay): number {
   return points.filter(({ at }) => at.kind === "call").length;
 }

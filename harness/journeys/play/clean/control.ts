@@ -1,12 +1,15 @@
-/** A control is a clean play between trials. It shows that a restore still gives the state of the recording. */
+/**
+ * A control run sends the recorded request without a fault between trials,
+ * to check that restoring the checkpoint still works.
+ */
 
 import type { CleanPlays } from "./clean-plays.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 
-/** A clean play no longer equals the recording, even after a restart. */
+/** Thrown when the request no longer behaves as recorded, even without a fault and after a restart. */
 export class ControlLost extends Error {}
 
-/** Throws `ControlLost`. `recover` is tried before a restart, and resolves to whether the request works again. */
+/** Checks that the request still behaves as recorded. If not, tries `recover`, then a restart, and then throws `ControlLost`. */
 export async function control(plays: CleanPlays, recover?: () => Promise<boolean>): Promise<void> {
   const { target } = plays;
   if ((await plays.control()) || (await recover?.())) return;

@@ -1,11 +1,11 @@
-/** Finds an expired JWT in a request. A restart cannot cure that; only a new recording can. */
+/** Finds an expired JWT in a request. Only a new recording can replace the token, so a restart would not help. */
 
 import { parseJson } from "../../../core/json.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 
 const CLAIMS = /(?<![\w-])eyJ[\w-]+\.(eyJ[\w-]+)\./g;
 
-/** Says that a token in the path or the headers has expired (RFC 7519 section 4.1.4). Undefined: none has. */
+/** Returns a message if a JWT in the path or the headers has expired (RFC 7519 section 4.1.4). */
 export function expiredTokenIn({ path, headers }: HttpRequest, nowMs = Date.now()): string | undefined {
   for (const [, claims = ""] of [path, ...Object.values(headers)].join(" ").matchAll(CLAIMS)) {
     const { exp, iat } = Object(parseJson(Buffer.from(claims, "base64url").toString()));

@@ -1,4 +1,7 @@
-/** The first clean plays of a request. They must equal its recording, and they show its timing, statements, and calls. */
+/**
+ * Replays a recorded request twice without a fault,
+ * to check that it is reproducible and to learn its timing, statements, and calls.
+ */
 
 import { until } from "../../../environment/until.ts";
 import { differenceInWords, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
@@ -12,26 +15,26 @@ import type { CleanPlays } from "./clean-plays.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
 
-/** Late work gets this much more time than its longest pause so far. */
+/** The safety margin on top of the longest pause that was measured in the work after a response. */
 const MARGIN = { times: 1.3, ms: 50 };
 const SHORT_PAUSE_MS = 200;
 const LOOK_EVERY_MS = 15;
-/** So many differences explain a failed play. */
+/** The most differences to list in the message about a replay that does not match. */
 const NAMED_MAX = 2;
 
 type Changes = readonly StateChange[];
 
 export interface Recording {
-  /** What had changed at its response and at later moments. The last one has all that followed it. */
+  /** The recorded changes at the time of the response and at later moments. The last entry includes all background work. */
   readonly ends: readonly Changes[];
-  /** For how long after its response something changed. */
+  /** For how long after the response the stores kept changing. */
   readonly lateMs: number;
 }
 
 export type FirstPlays =
-  /** `isWhole`: it explains the last end of the recording. */
+  /** The replay matches. `isWhole`: it also reproduces all background work of the recording. */
   | { readonly result: "equal"; readonly isWhole: boolean }
-  /** `isRefused`: not even its first play had a success. */
+  /** The replay does not match. `isRefused`: even the first replay got no successful response. */
   | { readonly result: "writes-nothing" | "differs"; readonly reason: string; readonly isRefused?: true };
 
 export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording): Promise<FirstPlays> {
@@ -43,7 +46,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   const isOwn =
     first.points.some(({ at, isDurable }) => isDurable && !at.isLate) ||
     (first.points.length === 0 && first.atOnce.length > 0);
-  // A read may only have met the job of an earlier request.
+  // The changes may come from an earlier request's job, so check whether they also happen without any request.
   const unasked = isOwn || changes.length === 0 ? [] : (await playUntil(plays, [], changes, lateMs)).play.end.changes;
   if (isAlike(plays, changes, unasked))
     return { result: "writes-nothing", reason: "a clean play of it changes nothing" };
@@ -52,10 +55,10 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   plays.learnNoise(second.play.end.changes, changes);
   if (first.play.end.beforeJobs && second.play.end.beforeJobs)
     plays.learnVarying(first.play.end.beforeJobs, second.play.end.beforeJobs);
-  // Two plays within one second can agree on a text with a time in it.
+  // Two runs within one second can write the same timestamp text, so also compare with the older recording.
   for (const end of ends.filter((one) => isAlike(plays, changes, one)))
     plays.learnVarying(changes, end, { only: isOfTime });
-  // Only the plays are compared with each other, so the recording may differ slightly.
+  // Trials are compared only with replays, so small differences from the recording are acceptable.
   const explains = (one: Changes, end: Changes): boolean => {
     const differences = plays.differences(one, end);
     return differences.length === 0 || (differences.every(isSlight) && one.some(({ expires }) => !expires));
@@ -78,7 +81,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   const beforeJobs = first.play.end.beforeJobs ?? second.play.end.beforeJobs;
   if (beforeJobs && first.isPolled) first.play.end.beforeJobs = beforeJobs;
   else delete first.play.end.beforeJobs;
-  // A cache saves the second play some statements, and a timer may have added some.
+  // Prefer the statements that both runs sent: a warm cache skips some, and a timer may add some.
   const isUsual = ({ at }: ObservedStep): boolean => first.points.some((one) => isSamePoint(one.at, at));
   const hasEffect = ({ at }: ObservedStep): boolean =>
     at.kind !== "read" && changes.some(({ place }) => place === at.place);
@@ -87,7 +90,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
     second.points.filter((point) => isUsual(point) || hasEffect(point)),
   );
   plays.replicas = plays.tools.stage.running.urls.length;
-  // Only the first replica may know the session.
+  // Use one replica if the request fails on the second, as when the login session is in the memory of the first.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
   return { result: "equal", isWhole };
 }
@@ -109,7 +112,7 @@ async function playUntil(
   const isOver = async (): Promise<boolean> => {
     const isSettled = target.isSettled(QUIET_MS);
     const actual = await play.look();
-    // No proxy observes a write to a file.
+    // A change without an observed statement is a write to a file, so measure its delay here.
     if (!plays.isEqual(actual, seen) && gate.observed.length === observedCount && gate.job.worker === undefined)
       unobservedMs = gate.silentMs;
     [seen, observedCount] = [actual, gate.observed.length];
@@ -119,7 +122,7 @@ async function playUntil(
     await target.settle(QUIET_MS, POLL_MS_MAX);
     await play.look();
   }
-  // The handler had not ended at the first look. A trial that ended in that state would have lost its work.
+  // The handler was still running when `beforeJobs` was read, so that state is not a valid outcome.
   if (beforeJob(gate.timeline).some((one, at) => at >= earlySteps && !one.isHousekeeping)) delete play.end.beforeJobs;
   const isPolled = gate.job.worker !== undefined;
   return { play, atOnce, isPolled, unobservedMs, timeline: [...gate.timeline], points: [...gate.observed] };
@@ -129,13 +132,13 @@ type FirstPlay = Awaited<ReturnType<typeof playUntil>>;
 
 function pauseMsOf({ timeline, isPolled, unobservedMs }: FirstPlay, other: FirstPlay): number {
   const observedMs = longestPauseMs(timeline, other.timeline);
-  // The gate waits for the short pauses of a job by itself.
+  // `JobPace` already waits through short pauses inside a job, so count only the pauses before the job.
   return isPolled && observedMs < SHORT_PAUSE_MS
     ? longestPauseMs(beforeJob(timeline), other.timeline)
     : Math.max(observedMs, unobservedMs);
 }
 
-/** Before the varying values are known: the same rows and cells are written, with the same words. */
+/** Whether two runs wrote the same rows and cells. Values with digits may differ, because ids and times are not yet masked. */
 function isAlike(plays: CleanPlays, one: Changes, other: Changes): boolean {
   return plays.differences(one, other).every((difference) => {
     if (difference.side !== "other") return false;

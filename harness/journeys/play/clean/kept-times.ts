@@ -1,17 +1,17 @@
 /**
- * Real time changes no stored value, but an ageing does. That breaks a service which builds a key or a signature from a
- * stored time. An experiment finds such a column: the trial recovers, and is right, if only the other times age.
+ * Finds the timestamp columns that must not be backdated to simulate elapsed time, because the service derives a key
+ * or a signature from them. A column qualifies if a failed trial passes when only the other timestamps are backdated.
  */
 
 import type { Play } from "../play.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 
-/** Each costs a play. */
+/** The most columns to try one by one. Each costs another run of the trial. */
 const COLUMNS_MAX = 4;
 
 /**
- * `wrong`: a play that has ended wrong. `playAgain` resolves to the next play if that is right. Resolves to the columns
- * that no longer age for this route.
+ * Reruns the failed trial `wrong` with some timestamps left unchanged, and returns the columns that made it pass.
+ * `playAgain` resolves to null if the rerun fails too.
  */
 export async function learnKeptTimes(
   plays: CleanPlays,
@@ -19,7 +19,7 @@ export async function learnKeptTimes(
   playAgain: () => Promise<Play | null>,
 ): Promise<readonly string[]> {
   if (!wrong.isChangedByAge) return [];
-  // Deadlines must keep ageing, or nothing would recover.
+  // Try only timestamps of past events. Deadlines must still be backdated, or no lease would expire.
   const stamps = [...wrong.agedTimes].flatMap(([site, isStamp]) => (isStamp ? site : []));
   const choices = [...stamps.slice(0, COLUMNS_MAX).map((one) => [one]), ...(stamps.length > 1 ? [stamps] : [])];
   const known = plays.keptTimes;

@@ -1,4 +1,7 @@
-/** The places that equal plays write differently. They are left out and named, so that the rest of a route can be tested. */
+/**
+ * Tracks the tables and columns that differ between identical runs.
+ * Comparisons ignore them and the report lists them, so the rest of a route can be tested.
+ */
 
 import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
@@ -7,7 +10,7 @@ import { GuessedReplies } from "../responses/guessed-replies.ts";
 
 type Growing = Record<string, Varying[string]>;
 
-/** The play has done the same work. It has only another value in a new row, or has met a key that expires. */
+/** Whether a difference is only another value in an inserted row, or concerns an expiring Redis key. */
 export function isSlight({ side, change }: StateDifference): boolean {
   return change.expires === true || (side === "other" && change.kind === "insert");
 }
@@ -15,13 +18,16 @@ export function isSlight({ side, change }: StateDifference): boolean {
 export class Noise {
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
-  /** No clean play of a request writes them, so a timer does. */
+  /** The tables that change although no request writes them, and are therefore attributed to timers. */
   readonly ofTimers = new Set<string>();
-  /** These prevent a pass, because an effect may hide there. */
+  /**
+   * The tables that are ignored only because they were not reproducible.
+   * A duplicate could hide there, so they prevent a pass.
+   */
   readonly unsteady = new Set<string>();
-  /** What no trial compares. It grows with the clean plays. */
+  /** The tables and columns that the comparisons of all routes ignore. */
   readonly varying: Growing = {};
-  /** By route, or by two routes: the columns on which their clean plays disagree. */
+  /** For each route or pair of routes: the columns that differ between identical baseline runs. */
   readonly #ofRoutes = new Map<string, Growing>();
   readonly #expiring = new Map<string, Set<string>>();
   readonly #ofRequests = new Set<string>();
@@ -31,7 +37,7 @@ export class Noise {
     this.#ignored = ignored;
   }
 
-  /** With `other`: what varies only when a request of that route takes part too. */
+  /** The nondeterministic columns of a route. With `other`: those that vary only when both routes get a request. */
   ofRoute(route: string, other?: string): Growing {
     const id = JSON.stringify([route, other]);
     const own = this.#ofRoutes.get(id) ?? {};
@@ -39,12 +45,15 @@ export class Noise {
     return own;
   }
 
-  /** The places of expiring keys that the trials of this route do not compare. */
+  /** The patterns of expiring Redis keys that the trials of this route do not compare. */
   expiringIn(route: string): ReadonlySet<string> {
     return this.#expiring.get(route) ?? new Set();
   }
 
-  /** A request writes such a key only if an earlier one has expired. Another of its `changes` must remain. */
+  /**
+   * Ignores the Redis keys that a request writes only when they have expired,
+   * provided that another change remains to compare.
+   */
   leaveOutExpiring(route: string, differences: readonly StateDifference[], changes: readonly StateChange[]): void {
     const places = new Set(differences.flatMap(({ change }) => (change.expires ? change.place : [])));
     if (places.size === 0 || !differences.every(isSlight) || !this.#hasRest(changes, places)) return;
@@ -56,7 +65,7 @@ export class Noise {
     return [...this.#ofRoutes.values()].some((one) => site in one);
   }
 
-  /** Call it with the changes of a play that has equalled its recording. */
+  /** Records which tables requests write, from a replay that matched its recording. */
   noteSteady(changes: readonly StateChange[]): void {
     for (const { place } of changes) {
       this.#ofRequests.add(place);
@@ -68,7 +77,7 @@ export class Noise {
     return kind !== "call" && !this.#ofRequests.has(place) && this.varying[place] !== "write";
   }
 
-  /** For a control that has done all of its own work, and something more. */
+  /** Attributes the extra changes of a control run to timers, if all are in tables that no request writes. */
   noteTimers(differences: readonly StateDifference[]): void {
     if (!differences.every(({ change }) => this.mayBeOfTimer(change))) return;
     for (const { change } of differences) {
@@ -77,7 +86,10 @@ export class Noise {
     }
   }
 
-  /** Leaves out what the owner ignores. As a last resort it leaves out all differences, if one of the `changes` remains. */
+  /**
+   * Stops comparing the differing tables that the target file ignores, or all of them with `isLastResort`.
+   * One change must remain to compare.
+   */
   leaveOut(differences: readonly StateDifference[], changes: readonly StateChange[], isLastResort: boolean): void {
     const places = new Set(differences.map(({ change }) => change.place));
     for (const place of this.#hasRest(changes, places) ? places : []) {

@@ -1,4 +1,7 @@
-/** Makes the times that a play has stored older, so that leases run out and delayed jobs become due without a wait. */
+/**
+ * Simulates elapsed time by backdating the timestamps that a trial has stored,
+ * so that leases expire and delayed jobs become due.
+ */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
@@ -23,14 +26,14 @@ export async function ageStoredTimes(ending: Ending, retries: Retries, last: Tri
   return review;
 }
 
-/** Without a fault, age could only hide a duplicate that expires. */
+/** Elapsed time can help only after a fault or when work is missing. Otherwise it could hide a duplicate by expiring it. */
 function mayAgeHelp({ trial: { plan } }: Play, review: TrialReview): boolean {
   if (review.isFinal) return false;
   const lacksWork = isWrong(review) && !review.hasSurplus;
   return plan.kind === "fault" || (lacksWork && plan.kind !== "variation");
 }
 
-/** Only a poll, a retry, or a queue can notice an age. */
+/** Whether anything would react to backdated timestamps: a poll, a client retry, or a job queue. */
 async function isAgeNoticed({ play, scheduled }: Ending, retries: Retries): Promise<boolean> {
   const { polls, jobs } = play.setting.target;
   const hasPoll = polls.size > 0 || unobservedPollMsOf(play) > 0;
@@ -38,7 +41,7 @@ async function isAgeNoticed({ play, scheduled }: Ending, retries: Retries): Prom
   return hasPoll || hasRetry || jobs.areOpen();
 }
 
-/** First a usual lease. Then as long as a client retries, or as long as a job may be delayed. */
+/** The times to simulate, in order: a typical lease, and then the client's retry window or the longest delay of a job. */
 function agesMsOf(play: Play): readonly number[] {
   const patienceMs = patienceMsOf(play);
   return [Math.min(AGES_MS.lease, patienceMs), play.open.length > 0 ? patienceMs : AGES_MS.job];
@@ -48,14 +51,14 @@ async function ageTo(ms: number, ending: Ending, retries: Retries): Promise<Tria
   const { play } = ending;
   play.hasAgedSuccess ||= ms > AGES_MS.lease && play.open.length === 0;
   await play.ageTo(ms);
-  // A claim that has kept the repeat waiting is free now.
+  // The lock on the idempotency key that blocked the final retry may have expired now.
   if (retries.isRepeatBlocked) retries.allowRepeatAgain();
   let review = await settledReview(ending, unobservedPollMsOf(play));
   if (retries.isRepeatBlocked && !isWrong(review)) review = await retries.finalRepeat(review);
   return needsRetry(review) ? retries.again(review) : review;
 }
 
-/** No proxy observes the polls of SQLite, so they get real time. */
+/** The real time to wait for a poll of SQLite, whose statements pass no proxy and cannot be observed. */
 function unobservedPollMsOf({ end, trial, setting }: Play): number {
   const isPatient = end.isSecondPlay && trial.plan.kind === "fault";
   return isPatient && setting.tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;

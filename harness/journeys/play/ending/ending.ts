@@ -1,26 +1,26 @@
-/** What the steps that end a play need from its route. */
+/** The context shared by the steps that finish a trial: retrying, waiting, and simulating elapsed time. */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { Play } from "../play.ts";
 
 export interface Ending {
   readonly play: Play;
   review(): TrialReview;
-  /** An earlier trial has ended like this after all waits. */
+  /** Whether an earlier trial had the same result after all waits, so that waiting again is pointless. */
   isKnown(review: TrialReview): boolean;
-  /** A scheduler sends this member again after a fault, even if it has a success. */
+  /** The request that a scheduler would send again after a fault, even if it succeeded. */
   readonly scheduled: string | undefined;
-  /** Sends the final repeat, if one is due. True: it has changed something. */
+  /** Sends an idempotent request one last time, and returns whether that changed the stores. */
   repeat(): Promise<boolean>;
 }
 
-/** A usual lease runs out first. A claim may last for ten minutes, and a job may wait for hours. */
+/** How much time to simulate so that a typical lease expires, a claimed idempotency key is freed, or a delayed job runs. */
 export const AGES_MS = { lease: 65_000, claim: 600_000, job: 4 * 3_600_000 };
 
 export function isWrong({ level }: TrialReview): boolean {
   return level === "failure" || level === "question";
 }
 
-/** A fault or the order of its requests may have made one of them fail. */
+/** Whether the trial injects a fault or reorders requests, either of which can make a request fail. */
 export function isDisturbed({ trial }: Play): boolean {
   return ["fault", "order", "early"].includes(trial.plan.kind);
 }
@@ -30,7 +30,7 @@ export function patienceMsOf({ setting, trial }: Play): number {
   return trial.plan.patienceMs ?? setting.tools.stage.target.file.patienceMs ?? AGES_MS.claim;
 }
 
-/** How long interrupted work may need to come back. */
+/** How long the service may take to resume interrupted work, according to the target file. */
 export function comesBackMsOf({ setting }: Play): number {
   return setting.tools.stage.target.file.work?.comesBackMs ?? 0;
 }

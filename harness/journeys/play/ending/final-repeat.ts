@@ -1,12 +1,12 @@
 /**
- * Sends a request that promises "once" again after its trial. The trial may have damaged the record of its key, and only
- * such a repeat shows whether that does harm.
+ * Sends an idempotent request once more at the end of a trial.
+ * The trial may have damaged the stored idempotency key, and only another retry shows whether that causes a duplicate.
  */
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
 
-/** True: it has changed more than a plain repeat does, so the trial needs another look. */
+/** Returns true if the retry changed more than an ordinary retry does, so that the trial must be judged again. */
 export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean> {
   const member = memberToRepeat(play, plays);
   if (member === undefined) return false;
@@ -16,10 +16,11 @@ export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean
   const usual = plays.differences(twice.trial.end.changes, once.trial.end.changes).map(siteOfDifference);
   const response = await play.repeat(member);
   if (response !== undefined && response.status !== TOO_MANY_REQUESTS) play.end.repeat = response;
-  // A killed worker leaves its job stalled. A long wait would not end that, and would take the queue for endless.
+  // Wait only briefly after a fault in a job.
+  // A killed worker leaves its job stalled, which would mark the queue as stuck for good.
   await target.drain(quietMs, play.end.isInJob && play.trial.plan.kind === "fault");
   const after = await play.look();
-  // The job of the trial may have ended meanwhile.
+  // The trial's background job may have finished during the retry, so its changes are expected too.
   const { sent } = play.record();
   const ends = plays.trials.filter(({ end }) => end.beforeJobs && plays.isEqual(end.beforeJobs, before));
   const isUsual = [before, ...ends.map(({ end }) => end.changes)].some((expected) =>
@@ -30,7 +31,7 @@ export async function sendRepeat(play: Play, plays: CleanPlays): Promise<boolean
   return !isUsual;
 }
 
-/** The request of the route that has a success, and whose key must still be known. */
+/** Finds an idempotent request of this route that has succeeded, and whose key cannot have expired. */
 function memberToRepeat({ end, hasAgedSuccess }: Play, plays: CleanPlays): string | undefined {
   if (hasAgedSuccess) return undefined;
   return end.responses.find(({ member, reading }) => {

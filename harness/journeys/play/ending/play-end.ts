@@ -1,6 +1,6 @@
 /**
- * Brings a play to its end: clients retry, timers fire, and leases run out. Each step returns at once if the play already
- * equals a clean sequence, so only one that looks wrong costs a wait.
+ * Finishes a trial: clients retry, timers fire, and leases expire.
+ * Each step returns at once if the state already matches a baseline, so only a trial that looks wrong costs a wait.
  */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";

@@ -1,4 +1,7 @@
-/** The clients of a play. Those without a success retry, and a request that promises "once" comes one last time. */
+/**
+ * Simulates the clients at the end of a trial.
+ * Unsuccessful requests are retried, and an idempotent request is sent one last time.
+ */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { type Ending, isDisturbed, isWrong, patienceMsOf } from "./ending.ts";
 import { settledReview } from "./settling.ts";
@@ -11,12 +14,12 @@ export class Retries {
     this.#ending = ending;
   }
 
-  /** The final repeat was told to come again. */
+  /** Whether the final retry got no definite response, such as "still in progress". */
   get isRepeatBlocked(): boolean {
     return this.#ending.play.end.repeat?.reading === "unknown";
   }
 
-  /** Right after the steps of the trial. */
+  /** Retries the unsuccessful requests immediately after the trial's planned steps. */
   async atOnce(): Promise<TrialReview> {
     const { play } = this.#ending;
     if (isDisturbed(play) && play.open.length > 0) {
@@ -28,11 +31,11 @@ export class Retries {
     return this.again(await settledReview(this.#ending));
   }
 
-  /** Sends nothing if `last` is right. */
+  /** Retries once more, unless the previous review `last` found the trial correct. */
   async again(last: TrialReview): Promise<TrialReview> {
     const { play } = this.#ending;
     if (last.needsRepeat && !this.#hasSentRepeat) return this.finalRepeat(last);
-    // Each retry of a request that hangs costs a timeout, so only the oldest state gets one.
+    // Each retry of a hanging request costs a timeout, so retry it only after all the time has been simulated.
     const wouldHang = play.isHanging && (play.end.agedMs ?? 0) < patienceMsOf(play);
     if (!needsRetry(last) || wouldHang) return last;
     const members = this.#retrying(last);
@@ -40,7 +43,7 @@ export class Retries {
     return members.length === 0 ? last : settledReview(this.#ending);
   }
 
-  /** Sends it only once, unless `allowRepeatAgain` was called. */
+  /** Sends the final retry. Later calls do nothing until `allowRepeatAgain` is called. */
   async finalRepeat(last: TrialReview): Promise<TrialReview> {
     if (this.#hasSentRepeat) return last;
     const hasChanged = await this.#ending.repeat();
@@ -66,7 +69,7 @@ export class Retries {
   }
 }
 
-/** A refusal that has left nothing is only a note, but a lock may have caused it that a later retry finds free. */
+/** Whether clients should retry. A harmless rejection is retried too, because a lock may have caused it and be free later. */
 export function needsRetry(review: TrialReview): boolean {
   return isWrong(review) || review.sites.includes("valid-request-refused");
 }

@@ -1,14 +1,14 @@
-/** Lets the service finish its work, and then reviews the play. Each step that ends a play uses this. */
+/** Lets the service finish its background work, and then judges the trial. */
 import { until } from "../../../environment/until.ts";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { comesBackMsOf, type Ending } from "./ending.ts";
 
-/** A second play waits for slower polls too. */
+/** The longest polling interval that is awaited when a failure is being confirmed. */
 export const PATIENT_POLL_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 15;
 
-/** Ends when the trial is right, or when each poll has looked at its writes and `leastMs` have passed. */
+/** Waits until the state is correct, or until every poll has run after the last write and `leastMs` have passed. */
 export async function settledReview({ play, review }: Ending, leastMs = 0): Promise<TrialReview> {
   const { target, quietMs } = play.setting;
   const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;

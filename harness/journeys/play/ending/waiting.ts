@@ -1,4 +1,7 @@
-/** Waits in real time, for timers in the memory of the service. That is slow, so only a second play does it. */
+/**
+ * Waits in real time for in-memory timers of the service.
+ * Waiting is slow, so it happens only when a failure is being confirmed.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { comesBackMsOf, type Ending, isDisturbed, isWrong } from "./ending.ts";
@@ -14,7 +17,7 @@ export async function waitInRealTime(ending: Ending, retries: Retries, last: Tri
   return retries.again(await settledReview(ending, Math.max(realMs, comesBackMsOf(play))));
 }
 
-/** For a trial to which a late write was traced. */
+/** Waits for `plan.waitsMs`, which is set on a trial that has caused a delayed write, and then judges the trial again. */
 export async function waitForLateWrite(ending: Ending, last: TrialReview): Promise<TrialReview> {
   const { trial, setting } = ending.play;
   if (trial.plan.waitsMs === undefined) return last;

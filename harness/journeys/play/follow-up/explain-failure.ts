@@ -1,6 +1,6 @@
 /**
- * A second play has ended wrong. These experiments look for a harmless reason: a slow poll, a timer, a delayed job, a later
- * request that repairs it, or work that is stored and may still be done. They leave what they find in the end of the play.
+ * Looks for a harmless explanation of a confirmed failure: a slow poll, a timer, a delayed job,
+ * a later request that repairs the state, or stored work that may still finish. The results go into `play.end`.
  */
 import type { TrialEnd, TrialReview } from "../../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -22,7 +22,7 @@ import { conditionsOf } from "./race-conditions.ts";
 
 const TIMER_TIMES = 4;
 
-/** Call it right after the play, while the stores have its end. */
+/** Call this right after the confirmation run, while the stores still hold its final state. */
 export async function explainFailure(player: TrialPlayer, plan: TrialPlan, second: Played): Promise<void> {
   const { plays, later, findings, judge } = player.route;
   const [{ play }, { target, tools }] = [second, plays];
@@ -32,7 +32,7 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
   const mayBeLate = plan.kind === "fault" && tools.stage.target.file.work?.comesBackMs === undefined;
   const slowPoll = mayBeLate && !second.review.hasSurplus && slowPollOf(play, ended);
   if (slowPoll) play.end.slowPoll = slowPoll;
-  // The trial may have ended a session that only the memory of the service held.
+  // Check that the request still works, because the trial may have destroyed an in-memory login session.
   await control(plays);
   const tookMs = ended.atMs - play.base.atMs;
   await observeTimers(plays, second, tookMs);
@@ -51,7 +51,7 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
     Object.assign(play.end, await conditionsOf(plan, plays, (other) => fails(player, other)));
 }
 
-/** The name of a poll that may still repair the play, and that comes too seldom to wait for. */
+/** Names a poll that could still repair the state, but runs too rarely to wait for. */
 function slowPollOf({ end, setting: { target, tools } }: Play, ended: Checkpoint): string | undefined {
   const tables = end.changes.map(({ place }) => baseNameOf(place));
   const poll = target.polls.overdueAt(tables, PATIENT_POLL_MS_MAX);
@@ -61,7 +61,10 @@ function slowPollOf({ end, setting: { target, tools } }: Play, ended: Checkpoint
   return end.isInJob && hasQueuedJob ? "the retry of the queue" : undefined;
 }
 
-/** A timer that has hit both plays is unlikely to have a much longer period than they took. */
+/**
+ * Watches for a timer that could explain the failure.
+ * To hit both runs of the trial, its period cannot be much longer than a run.
+ */
 async function observeTimers(plays: CleanPlays, { play, review }: Played, tookMs: number): Promise<void> {
   const places = play.end.changes.flatMap((one) => (plays.target.noise.mayBeOfTimer(one) ? one.place : []));
   if (review.places.length > 0 && review.places.every((place) => places.includes(place)))
@@ -69,8 +72,8 @@ async function observeTimers(plays: CleanPlays, { play, review }: Played, tookMs
 }
 
 /**
- * What no clean play writes may be the delayed job of an earlier request, and a missing key may have expired. A clean
- * play of the same length shows both.
+ * Runs a baseline that lasts as long as the failed trial.
+ * That reveals differences that time alone causes, such as an earlier request's delayed job or an expired Redis key.
  */
 async function waitAsLong(player: TrialPlayer, second: Played, waitsMs: number, hasMetJob: boolean): Promise<void> {
   const { plays } = player.route;
@@ -84,7 +87,7 @@ async function waitAsLong(player: TrialPlayer, second: Played, waitsMs: number, 
     await plays.of(nearest, trial.plan, { isPatient: true, waitsMs, outlastsKeys, agedMs: end.agedMs });
 }
 
-/** Undefined: it was not reached. */
+/** Runs a trial, and returns whether it failed. Undefined if its breakpoint was not hit. */
 async function fails(player: TrialPlayer, plan: TrialPlan): Promise<boolean | undefined> {
   const played = await player.play(plan, false);
   return played ? isWrong(await player.reviewInFull(played)) : undefined;

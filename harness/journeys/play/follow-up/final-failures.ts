@@ -1,4 +1,7 @@
-/** What follows a fault that may rightly end a request for good: a decline, or an outage that outlasts its job. */
+/**
+ * Continues a trial after a fault that may legitimately be permanent:
+ * a declined payment, or an outage that exhausts a job's retries.
+ */
 import { until } from "../../../environment/until.ts";
 import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
 import type { Play } from "../play.ts";
@@ -7,13 +10,13 @@ import { POLL_MS_MAX } from "../service/restorable-target.ts";
 const ADMITS_FAILURE = /declin|fail|denied|reject|refus|unpaid|cancel|error|\bdead\b|requires.payment|\bfalse\b/gi;
 /** After this many retries, the run assumes that the job never gives up. */
 const RETRIES_MAX = 12;
-/** Limit for a backoff in the memory of a process. */
+/** How long to wait in real time for a retry whose backoff timer is in memory. */
 const BACKOFF_MS = 2_500;
-/** Keys often last for a day, and the retry must still find its own. */
+/** The most time to simulate. Idempotency keys often expire after a day, and the retry must still find its key. */
 const AGE_MS_MAX = 20 * 3_600_000;
 const HOUR_MS = 3_600_000;
 
-/** The client retries at once, and again when a lease has run out. */
+/** Retries a declined payment immediately, and again after simulating the expiry of a lease. */
 export async function retryAfterDecline(play: Play, member: string): Promise<void> {
   const { target, quietMs } = play.setting;
   await target.settle(quietMs);
@@ -29,7 +32,7 @@ export async function retryAfterDecline(play: Play, member: string): Promise<voi
   play.end.decline = { changes, isTold: play.open.length === 0 && admitsFailure(play, member) };
 }
 
-/** Hurries the job through its retries, and ends the outage. If the job then stays silent, the client retries. */
+/** Fast-forwards a job through its retries, and then ends the outage. If the job has given up, the client retries. */
 export async function outlastJob(play: Play, member: string, place: string): Promise<void> {
   const { target, quietMs } = play.setting;
   const { gate } = target;
@@ -45,12 +48,12 @@ export async function outlastJob(play: Play, member: string, place: string): Pro
   if (!play.end.deadJob.isTold) await until(() => tries() > 0, BACKOFF_MS);
 }
 
-/** Stored times age no more than the next try needs. */
+/** Simulates elapsed time in growing steps until the job retries. Returns false if it never does. */
 async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
   const { target, quietMs } = play.setting;
   const before = tries();
   const hasTried = (): boolean => tries() > before;
-  // To wake a queue takes longer than its first backoffs.
+  // Wait in real time first, because restarting the queue's workers takes longer than their first backoffs.
   if (target.gate.hasQueue && (await until(hasTried, BACKOFF_MS))) return true;
   for (const stepMs of [AGES_MS.lease, HOUR_MS, AGES_MS.job]) {
     await target.settle(quietMs);
@@ -62,7 +65,10 @@ async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
   return !target.gate.hasQueue && until(hasTried, BACKOFF_MS);
 }
 
-/** The last response is no success, or has more words of failure than the recorded one. */
+/**
+ * Whether the last response reports a failure,
+ * by its status or by more words such as "declined" than the recorded response has.
+ */
 function admitsFailure({ end, outcomes, setting }: Play, member: string): boolean {
   const last = outcomes.at(-1);
   if (last?.kind !== "responded" || end.responses.at(-1)?.reading !== "success") return true;

@@ -1,4 +1,7 @@
-/** Finds a later request of the journey that repairs what a trial has left, as a run of a sweeper does. */
+/**
+ * Finds a later request of the recorded test that repairs the wrong state of a trial,
+ * such as a call to a reconciliation endpoint.
+ */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
@@ -9,12 +12,15 @@ import type { Checkpoint } from "../state/checkpoint.ts";
 
 interface Wrong {
   readonly play: Play;
-  /** The state at its end. */
+  /** The state of the stores at the end of the failed trial. */
   readonly ended: Checkpoint;
   readonly review: TrialReview;
 }
 
-/** `later`: those that a scheduler or a provider sends. A user who overwrites a wrong value only hides it. */
+/**
+ * Names the request of `later` that repairs the state.
+ * Pass only scheduled requests and webhooks: a user who overwrites a wrong value only hides it.
+ */
 export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[], { play, ended, review }: Wrong) {
   const { target, main, quietMs } = plays;
   const sequence = review.nearest.length === 0 ? [main.name] : review.nearest;
@@ -22,7 +28,7 @@ export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[]
   const sites = before.map(siteOfDifference);
   const named = sites.filter((site) => review.sites.some((one) => site.startsWith(one.replace(/^\S+ /, ""))));
   const wrong = named.length > 0 ? named : sites;
-  // No later request can undo a call.
+  // No later request can undo an extra call to a dependency.
   if (wrong.length === 0 || before.some(({ change, side }) => change.kind === "call" && side === "extra"))
     return undefined;
   for (const healer of later.filter(({ name }) => !sequence.includes(name))) {

@@ -1,6 +1,7 @@
 /**
- * A sweep has its timer in the memory of the service, where no ageing reaches it. So work that is stored and unfinished
- * may only be late. Work that is stored nowhere, or that each known poll has passed over, is lost.
+ * Decides whether unfinished work is lost or only late. A recovery task with an in-memory timer ignores backdated
+ * timestamps, so stored work may still finish. Work is lost if it is stored nowhere, or if every known poll has skipped
+ * it.
  */
 import { until } from "../../../environment/until.ts";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
@@ -13,23 +14,23 @@ import { hasKill } from "../findings.ts";
 import type { Play } from "../play.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
-/** A sweep that runs at the start has ended this long after the service is ready. */
+/** How long to wait, once the service is ready, for a recovery task that runs at startup. */
 const FIRST_SWEEP_MS = 1_000;
 const LOOK_EVERY_MS = 50;
 const ACCEPTED = 202;
 
 interface Wrong {
   readonly play: Play;
-  /** The state at its end. */
+  /** The state of the stores at the end of the failed trial. */
   readonly ended: Checkpoint;
   readonly review: TrialReview;
-  /** The names of the statements that it has sent. */
+  /** The names of the statements that the service sent during the trial. */
   readonly statements: readonly (string | undefined)[];
-  /** For the same trial with another end. */
+  /** Judges the same trial as if it had ended with these changes. */
   reviewWith(changes: readonly StateChange[]): TrialReview;
 }
 
-/** The place that holds the unfinished work. Undefined: waiting would not help. */
+/** Finds the table that holds unfinished work which may still complete. Undefined if waiting would not help. */
 export async function placeOfStoredWork(plays: CleanPlays, wrong: Wrong): Promise<string | undefined> {
   const { play, review } = wrong;
   const { changes, isInJob, responses } = play.end;
@@ -46,7 +47,7 @@ export async function placeOfStoredWork(plays: CleanPlays, wrong: Wrong): Promis
   return unswept ?? ((await isFinishedByStart(plays, wrong)) ? (unfinished[0] ?? rows[0]?.place) : undefined);
 }
 
-/** Where the trial has written a row that a clean play goes on to change, or to delete. */
+/** The tables in which the trial left a row in an intermediate state, which the baseline goes on to update or delete. */
 function unfinishedPlaces(plays: CleanPlays, { end }: Play, { trial, points }: CleanPlay): readonly string[] {
   const isAt = (place: string) => (one: StateChange) => one.place === place;
   const isRemoved = (place: string): boolean =>
@@ -58,20 +59,20 @@ function unfinishedPlaces(plays: CleanPlays, { end }: Play, { trial, points }: C
   });
 }
 
-/** No poll has had its chance there, or a rare statement that is no step of the work has been observed. */
+/** Whether an unknown recovery task may handle this table: no known poll reads it, or a rare background statement has used it. */
 function mayBeSwept({ target: { polls } }: CleanPlays, place: string, steps: Wrong["statements"]): boolean {
   const table = isInRedis({ table: place }) ? ANY_TABLE : baseNameOf(place);
   return !polls.reads(table) || (table !== ANY_TABLE && polls.rareOn(table).some((name) => !steps.includes(name)));
 }
 
-/** Most sweeps also run when their process starts. */
+/** Restarts a process, and returns whether that finishes the work. Most recovery tasks also run at startup. */
 async function isFinishedByStart(plays: CleanPlays, { play, ended, review, reviewWith }: Wrong): Promise<boolean> {
   const { target } = plays;
   await target.restore(ended, { keepsTimes: true });
   await target.age(play.base, AGES_MS.claim, false, (_, site) => !plays.keptTimes.has(site));
   await target.restartSpare(hasKill(play.trial.plan) || plays.restoring.restarts === true);
   const isFinished = async (): Promise<boolean> => {
-    // The start may write rows of its own, so only the places that were wrong count.
+    // The startup may write unrelated rows, so check only the tables that were wrong.
     const { level, places } = reviewWith(target.changes(play.base, await target.checkpoint()));
     return level === "note" || places.every((place) => !review.places.includes(place));
   };

@@ -14,14 +14,14 @@ import type { CleanPlays } from "../clean/clean-plays.ts";
 import type { Play } from "../play.ts";
 import type { Guess } from "../responses/guessed-replies.ts";
 
-/** Each costs a play. */
+/** The most response formats to try. Each costs one run of a trial. */
 const SHAPES_MAX = 60;
 
 export interface Experiment {
   readonly plays: CleanPlays;
-  /** The trial that has met the guess. */
+  /** The trial during which the mock had to guess a response. */
   readonly plan: TrialPlan;
-  /** Null: it was not reached. `isRight` may play again. */
+  /** Runs a trial. Resolves to null if its breakpoint was not hit. Calling `isRight` may run more baselines. */
   play(plan: TrialPlan): Promise<{ readonly play: Play; isRight(): Promise<boolean> } | null>;
 }
 
@@ -30,11 +30,11 @@ interface Occasion {
   readonly finds: string;
   readonly whenFound: TrialPlan | undefined;
   readonly whenMissing: TrialPlan;
-  /** What the mock has responded so far. */
+  /** The response body that the mock has used so far. */
   readonly body?: GuessedReply["body"];
 }
 
-/** True: the mock now has a response that the service understands. */
+/** Searches for a mock response to a lookup, and returns whether it found one that the service understands. */
 export async function learnLookup(experiment: Experiment, guess: Guess): Promise<boolean> {
   const { target, tools, main } = experiment.plays;
   const { guesses } = target.noise;
@@ -53,7 +53,7 @@ export async function learnLookup(experiment: Experiment, guess: Guess): Promise
   return response !== undefined;
 }
 
-/** Undefined: the lookup is about nothing that the service has created. */
+/** Finds the trials that make the service send the lookup. Undefined if the lookup concerns nothing that the service created. */
 async function occasionOf({ plays, plan, play }: Experiment, guess: Guess): Promise<Occasion | undefined> {
   const member = plays.main.name;
   const failing = (fault: HandlerFault): TrialPlan => trialOf("fault", [{ do: "fail", member, fault }]);
@@ -104,7 +104,10 @@ async function search(
   return response && { response, isProved: false };
 }
 
-/** `understood`: the request succeeds with the calls of a clean play at `site`, but ends otherwise. */
+/**
+ * Rates a candidate response.
+ * `understood`: the request succeeds with the usual number of calls to `site`, but leaves another state.
+ */
 async function resultOfPlay({ plays, play }: Experiment, plan: TrialPlan, site: string) {
   const callsIn = (points: readonly ObservedStep[]): number => points.filter(({ at }) => at.place === site).length;
   const expected = callsIn((await plays.of([plays.main.name])).points);

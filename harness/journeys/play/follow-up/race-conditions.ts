@@ -1,4 +1,4 @@
-/** Tries a confirmed race or repeat again, without a hold or on one replica. That shows how likely it is in production. */
+/** Reruns a confirmed failure without breakpoints, or on a single replica, to show how likely it is in production. */
 
 import type { TrialEnd } from "../../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -6,10 +6,10 @@ import { trialOf } from "../../../plan/trials/trial-steps.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { isInJob } from "../findings.ts";
 
-/** A burst can miss its race. */
+/** How often to send the requests simultaneously, because a single attempt can miss the race. */
 const BURSTS = 5;
 
-/** Undefined: the trial was not reached. */
+/** Runs a trial, and returns whether it failed. Undefined if its breakpoint was not hit. */
 type Fails = (plan: TrialPlan) => Promise<boolean | undefined>;
 
 export async function conditionsOf(

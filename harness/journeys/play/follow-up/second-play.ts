@@ -1,4 +1,7 @@
-/** Plays a trial again that has looked wrong. A defect may show only now and then, so one right play does not clear it. */
+/**
+ * The confirmation run ("second play") repeats a trial that looked wrong.
+ * A defect may be intermittent, so one correct rerun does not clear it.
+ */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -6,16 +9,20 @@ import type { ObservedStep } from "../../plans/route-plans.ts";
 import { isWrong } from "../ending/ending.ts";
 import type { Played, TrialPlayer } from "../trial-player.ts";
 
-/** `recipe` is for a trial without a first play. A burst can miss its race. */
+/**
+ * The most reruns: for simultaneous requests, which can miss their race,
+ * for other trials, and for the replay of a saved failure.
+ */
 const PLAYS_MAX = { burst: 8, other: 6, recipe: 2 };
 
-/** The first play that is wrong again, or else the last one. Null: none was reached. */
+/** Returns the first rerun that fails again, or else the last rerun. Null if no rerun hit its breakpoint. */
 export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: Played): Promise<Played | null> {
   const most = PLAYS_MAX[plan.kind === "at-once" ? "burst" : first || plan.isIntermittent ? "other" : "recipe"];
   const right: Played[] = [];
   const observation = String(first?.review.sites);
   let hasAwaitedTimers = false;
-  // A surplus may be the late write of another trial. A further such write must not confirm it.
+  // An extra row may be a delayed write of another trial.
+  // Let pending timers fire, so that they cannot confirm the failure.
   const awaitTimers = async (): Promise<void> => {
     if (!hasAwaitedTimers) await player.awaitTimers();
     hasAwaitedTimers = true;
@@ -34,7 +41,7 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
     }
     right.push(second);
     if (plan.kind === "fault" && player.unconfirmed.has(observation)) break;
-    // A race gets one more chance to take another course.
+    // A race gets one more rerun than a fault, because it may interleave differently.
     const isEnough = plan.kind === "fault" || (plan.kind !== "at-once" && right.length > 1);
     if (isEnough && (first ? hasRecovered(second, first.review) : !plan.isIntermittent)) break;
     if (first?.review.hasSurplus && plan.kind !== "at-once") await awaitTimers();
@@ -43,7 +50,7 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
   return right.at(-1) ?? null;
 }
 
-/** Call it right after the play. It has a surplus, and something wrote without a request although the route has no job. */
+/** Whether the run that has just ended has extra data and a background write, although the route has no background work. */
 async function hasUnusualLateWrite(
   { route: { plays, name } }: TrialPlayer,
   { play, review }: Played,
@@ -56,7 +63,7 @@ async function hasUnusualLateWrite(
   );
 }
 
-/** The second play went through the state in which the first one had ended, and became right during its longer waits. */
+/** Whether the rerun passed through the wrong state of the first run, and then became correct during its longer waits. */
 export function hasRecovered({ play, review }: Played, first: TrialReview): boolean {
   return !isWrong(review) && first.sites.every((site) => play.sitesOnTheWay.has(site));
 }

@@ -1,4 +1,4 @@
-/** Numbers the statements and calls of a play, and recognises the one at which a trial has set its breakpoint. */
+/** Numbers the statements and calls of the service, and recognises the one at which a trial has set its breakpoint. */
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import type { Process } from "../background/job-pace.ts";
 import { isSamePoint } from "./point-names.ts";

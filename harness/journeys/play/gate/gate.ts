@@ -1,6 +1,6 @@
 /**
- * Every statement and call of a service passes here while its trials run on checkpoints. The gate knows when the
- * service is at work, stops it for a restore, and holds or fails one chosen point.
+ * Every database statement and outgoing call of the service passes this gate during trials.
+ * The gate detects when the service is idle, pauses it for a restore, and pauses or fails the step at a breakpoint.
  */
 
 import type { CallFaults, Passage } from "../../../environment/dependencies/call-faults.ts";
@@ -27,23 +27,23 @@ import { OF_QUEUE, StepLog } from "./step-log.ts";
 
 /** On a busy machine, a handler that goes on after its response may be silent for this long. */
 const EXPECTED_MS = 600;
-/** Limit for a poll that waits until the job of another process has ended. */
+/** The longest time for which a poll is delayed while another process runs a job. */
 const TURN_MS = 500;
 
 export class Gate implements Disposable {
-  /** Since `reset`: each step, with the silence before it. */
+  /** Each statement and call since `reset`, with the idle time before it. */
   timeline: TimedStep[] = [];
-  /** The names of steps that should follow the responses so far. */
+  /** The statements and calls that handlers are still expected to send after their responses. */
   readonly expected = new Set<string>();
   readonly open = new OpenWork();
   readonly job = new JobPace();
-  /** No request has come yet. */
+  /** True while the idle service is observed before its first request. */
   isUnasked = false;
-  /** How often a worker has begun to wait in a store for a job. */
+  /** How many blocking reads, such as BRPOP, workers have begun in order to wait for a job. */
   waitsForJobs = 0;
   readonly readTables = new Set<string>();
   readonly sweeps = new Sweeps();
-  /** While it is set, each call to this place fails, and is counted. */
+  /** A simulated outage: while set, every call to this route of a dependency fails and is counted. */
   outage: { readonly place: string; failed: number } | undefined;
   readonly #polls: Polls;
   /** The workers of a queue. They may begin a job before its request has a response. */
@@ -76,7 +76,7 @@ export class Gate implements Disposable {
     return this.#log.steps;
   }
 
-  /** Such a queue retries its jobs by timers in the memory of a worker. */
+  /** Whether workers wait on a job queue with blocking reads. Those queues retry jobs by in-memory timers. */
   get hasQueue(): boolean {
     return this.waitsForJobs > 0;
   }
@@ -85,7 +85,7 @@ export class Gate implements Disposable {
     return performance.now() - this.#activeAt;
   }
 
-  /** What a breakpoint holds does not count. */
+  /** Whether the service has been idle for at least `quietMs`. A step that is paused at a breakpoint is not activity. */
   isQuiet(quietMs: number): boolean {
     this.open.dropEnded();
     const leastMs = this.open.isBusy ? STUCK_MS : this.job.quietMs;
@@ -108,12 +108,12 @@ export class Gate implements Disposable {
     this.#polls.disturb();
   }
 
-  /** Points are counted from now on. The returned function takes the breakpoint away. */
+  /** Sets a breakpoint, and restarts the numbering of statements. The returned function removes the breakpoint. */
   arm(breakpoint: Breakpoint): () => void {
     return this.#breakpoints.arm(breakpoint);
   }
 
-  /** For a request or a start. What the service sends meanwhile is no late work and no new poll. */
+  /** Wraps a request or a process start, so that the statements during `work` do not count as background work or polling. */
   async asking<Value>(work: () => Promise<Value>): Promise<Value> {
     this.#requests += 1;
     try {
@@ -125,7 +125,7 @@ export class Gate implements Disposable {
     }
   }
 
-  /** Lets the running jobs end and no new one begin. Then all statements wait for `work`. */
+  /** Lets running jobs finish without starting new ones, and then blocks all statements while `work` runs. */
   async paused<Value>(quietMs: number, work: () => Promise<Value>): Promise<Value> {
     const done = until(() => this.isQuiet(quietMs), 2 * STUCK_MS + quietMs).then(() => {
       pause.isForAll = true;
@@ -149,19 +149,21 @@ export class Gate implements Disposable {
       if (typeof process === "string") this.#consumers.add(process);
       return "go";
     }
-    // The late writes of two duplicates can look like a poll. A trial must still reach that statement.
+    // A statement with a breakpoint must be numbered even if it looks like polling,
+    // as the delayed writes of duplicates can.
     const isAwaited = !statement.namesKeys && this.#breakpoints.isArmedAt(passing.name);
     const pollName = pollNameOf(passing);
     const isPoll = this.#polls.has(pollName) || this.#polls.heartbeats.isDue(pollName, process);
     const mayWait = !this.open.locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
-    // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
+    // Let processes poll one at a time.
+    // If two took the same job by chance, a duplicate would become part of the baseline.
     const turnEnd = performance.now() + TURN_MS;
     while (mayWait) {
       if (this.#pause && (isPoll || this.#pause.isForAll)) await this.#pause.over;
       else if (!isPoll || this.#isTurnOf(process) || performance.now() > turnEnd) break;
       await until(() => this.#isTurnOf(process), TURN_MS);
     }
-    // The key in a command differs from one play to the next.
+    // Name a Redis command by its verb alone, because its key differs between runs.
     const name = statement.namesKeys ? statement.text.replace(/(sha)? .*/s, "") : passing.name;
     const isOfQueue =
       this.#consumers.has(process) && statement.namesKeys && namesQueue([...statement.reads, ...statement.writes]);
@@ -207,7 +209,8 @@ export class Gate implements Disposable {
       if (statement.locks && session.isInTransaction) this.open.locking.add(session);
       if (written && !this.isUnasked) this.#polls.noteWrite();
       if (written && statement.namesKeys) this.#polls.noteQueues(false, flight.at);
-      // A restarted worker has a new heartbeat, which is no known poll. The jobs of its queue have their own wait.
+      // Queue maintenance, such as the heartbeat of a restarted worker, creates no work for polls.
+      // Queued jobs are awaited separately.
       if (point?.commits && !flight.statement?.name.endsWith(OF_QUEUE))
         this.#polls.wrote(statement.namesKeys ? [ANY_KEY] : point.commits);
       if (point) this.#observe(flight, point);
@@ -227,7 +230,7 @@ export class Gate implements Disposable {
   }
 
   async #beforeCall(call: SeenCall, faults: CallFaults): Promise<Passage> {
-    // An ageing writes the state of the mock back, which would erase this call.
+    // Wait while the stores are being rewritten, because that also rewrites the mock's state and would erase this call.
     if (this.#pause?.isForAll) await this.#pause.over;
     if (this.outage?.place === siteOf(call)) {
       this.outage.failed += 1;
@@ -270,7 +273,10 @@ export class Gate implements Disposable {
     if (!this.isUnasked) this.#polls.heartbeats.noteCause();
   }
 
-  /** Only its result has shown that it is housekeeping. A command of Redis shares its name with those of the work. */
+  /**
+   * Reclassifies a finished statement as housekeeping.
+   * A Redis command also gives up its number, because real work uses the same verb.
+   */
   #takeBack({ statement, timed }: Flight, isCommand = false): void {
     if (timed) timed.isHousekeeping = true;
     if (isCommand && statement) this.#breakpoints.uncount(statement);

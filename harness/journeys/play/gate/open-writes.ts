@@ -1,4 +1,4 @@
-/** Remembers what each open transaction has written, and so tells what a statement means for a trial. */
+/** Tracks what each open transaction has written, in order to classify a statement as a read, a write, or a commit. */
 
 import type { HeldSession } from "../../../store-proxy/held-session.ts";
 import { type Passing, shortName } from "../../../store-proxy/statement-watch.ts";
@@ -6,7 +6,7 @@ import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE, tablesOf } from "../background/polls.ts";
 
 export class OpenWrites {
-  /** The last table that a transaction has changed, and all of them. */
+  /** For each open transaction: the last table that it changed, and all tables of its writes. */
   readonly #changed = new WeakMap<HeldSession, { readonly place: string; readonly tables: readonly string[] }>();
 
   has(session: HeldSession): boolean {
@@ -21,7 +21,7 @@ export class OpenWrites {
     if (!session.isInTransaction) this.#changed.delete(session);
   }
 
-  /** `written`: the place that the statement has changed. Null: it only ends a transaction, without an effect. */
+  /** Classifies a finished statement, which changed the table `written`. Null for a rollback or an empty commit. */
   pointOf({ step }: Passing, name: string, written: string | undefined): ObservedStep | null {
     const { session, statement, isSplitCommit } = step;
     const tables = tablesOf(statement);

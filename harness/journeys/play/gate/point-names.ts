@@ -1,4 +1,4 @@
-/** How a trial finds the statement or the call of a clean play again: by its text, or else by its verb and tables. */
+/** Matches a statement or call with the same one in a baseline run: by its text, or else by its verb and tables. */
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import type { Passing } from "../../../store-proxy/statement-watch.ts";
 
@@ -10,7 +10,7 @@ export function isSamePoint(one: Names, other: Names): boolean {
   );
 }
 
-/** Such as `insert: orders`. `uncommitted`: the tables that its transaction has changed. Undefined: it names no table. */
+/** A statement's verb and tables, such as `insert: orders`. A commit uses the `uncommitted` tables. Undefined without a table. */
 export function outlineOf({ step: { statement } }: Passing, uncommitted: readonly string[]): string | undefined {
   const { kind, text, reads, writes, namesKeys } = statement;
   const tables = kind === "commit" ? uncommitted : writes.length > 0 ? writes : reads;

@@ -1,4 +1,4 @@
-/** Lists the statements and calls of one play. Trials place their breakpoints at these steps. */
+/** Lists the statements and calls of one run of a request. Trials place their breakpoints at these steps. */
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { Process } from "../background/job-pace.ts";
 import type { Flight } from "./open-work.ts";
@@ -18,7 +18,8 @@ export class StepLog {
       return;
     }
     const claimed = this.#claims.get(process);
-    // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
+    // Offer no breakpoint before the job's own work:
+    // Celery and RQ can lose a job right after the pop, which no service can prevent.
     if (statement.name.endsWith(OF_QUEUE) && !this.steps.some(({ at }) => at.isLate)) return;
     const { kind, place } = point.at;
     const alike = this.steps.filter(

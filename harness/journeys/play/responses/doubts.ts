@@ -1,19 +1,25 @@
-/** No restore reaches a mock that the user runs. A play that has met the state which other plays left there proves nothing. */
+/**
+ * Tracks the trials that cannot be judged because a mock that the user runs,
+ * which cannot be restored, kept state from earlier trials.
+ */
 
 import type { Doubt } from "../../../model/run/store-state.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
 export interface Caller {
   readonly route: string;
-  /** The dependencies that it called when it was recorded. */
+  /** The dependencies that the request called during the recording. */
   readonly dependencies: readonly string[];
 }
 
 export class Doubts {
-  /** `tested`: the route whose play it was. `blamed`: the route whose call it probably was. */
+  /** Each suspicious mock response, with the route under test (`tested`) and the route that probably made the call (`blamed`). */
   readonly #all = new Map<string, Readonly<Record<"text" | "tested" | "blamed", string>>>();
 
-  /** Returns whether the play has any. `members`: its requests. */
+  /**
+   * Records the suspicious mock responses between two checkpoints, and returns whether there were any.
+   * `members` are the trial's requests.
+   */
   note(base: Checkpoint, end: Checkpoint, main: Caller, members: readonly Caller[]): boolean {
     const newDoubts = end.states.flatMap(({ doubts = [] }, at): readonly Doubt[] =>
       doubts.slice(base.states[at]?.doubts?.length),
@@ -26,7 +32,10 @@ export class Doubts {
     return newDoubts.length > 0;
   }
 
-  /** In sentences. `routes`: all that get a result. A doubt about another route stays with the play that met it. */
+  /**
+   * The messages about unjudged trials of `route`.
+   * If the calling route is not among the reported `routes`, the route under test gets the message.
+   */
   of(route: string, routes: readonly string[]): readonly string[] {
     const own = [...this.#all.values()].filter(
       ({ tested, blamed }) => route === (routes.includes(blamed) ? blamed : tested),

@@ -1,4 +1,4 @@
-/** The calls to which a mock could only guess the response. A play that has met such a guess proves nothing. */
+/** Tracks the calls to which a mock could only guess the response. A trial with such a call cannot be judged. */
 import { type Route, responseLine, routeAt, routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { GuessedReply } from "../../../model/run/store-state.ts";
 import type { FixedResponse } from "../../../model/target/target-dependencies.ts";
@@ -7,10 +7,10 @@ import type { Checkpoint } from "../state/checkpoint.ts";
 export type Guess = GuessedReply & Route;
 
 export class GuessedReplies {
-  /** By site: the responses that the service has understood, and the best guesses for the other lookups. */
+  /** For each lookup route: `learned` has a response that the service understood, and `proposed` has an unproven best guess. */
   readonly learned = new Map<string, FixedResponse>();
   readonly proposed = new Map<string, FixedResponse>();
-  /** The test has passed with these. */
+  /** The guessed responses with which the user's test passed, and which are therefore trusted. */
   readonly #recorded = new Set<string>();
   readonly #tries = new Set<string>();
 
@@ -18,18 +18,18 @@ export class GuessedReplies {
     for (const { guesses = [] } of checkpoint.states) for (const one of guesses) this.#recorded.add(situationOf(one));
   }
 
-  /** Those of one play that the test has not met. */
+  /** The responses that were guessed between two checkpoints, except those that the user's test also got. */
   between(base: Checkpoint, end: Checkpoint): readonly Guess[] {
     return guessesBetween(base, end).filter((one) => !this.#recorded.has(situationOf(one)));
   }
 
-  /** Each request gets one experiment for a lookup. */
+  /** Returns true only once for each request and lookup, so that the search for a response is not repeated. */
   isFirstTry(guess: Guess, request: string): boolean {
     const { size } = this.#tries;
     return this.#tries.add(`${request} ${siteOf(guess)}`).size > size;
   }
 
-  /** The line that describes the call in the target file. */
+  /** The line to add to the target file in order to define the mock's response to this call. */
   lineFor(guess: Route): string {
     const response = this.proposed.get(siteOf(guess));
     return response ? responseLine(guess, response) : routeLine(guess);

@@ -1,4 +1,7 @@
-/** What a response tells its client. The recorded response shows what a success looks like on this route. */
+/**
+ * Classifies a response as a success, a refusal, or unknown.
+ * The recorded response shows what a success looks like on this route.
+ */
 
 import { bodyFields } from "../../../model/client/request-fields.ts";
 import type { OnceBy, Reading, ReadResponse } from "../../../model/run/route-facts.ts";
@@ -14,11 +17,11 @@ import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 export const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;
 const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
 const IDS_MAX = 8;
-/** What an error inside a 200 means if it has no known code. */
+/** The status to assume for an error that is reported inside a 200 response without a known code. */
 const PLAIN_REFUSAL = 400;
 const FAILED_STATUS = /"(status|result)"\s*:\s*"(error|fail)/i;
 
-/** A request of a recording, and what it got there. */
+/** A recorded request with its recorded response. */
 interface Recorded {
   readonly name: string;
   readonly response: Responded;
@@ -30,7 +33,7 @@ interface Recorded {
   readonly varyingFields?: ReadonlySet<string>;
 }
 
-/** `isFaulted`: a fault has hit this try. */
+/** Classifies the outcome of one attempt. `isFaulted`: a fault was injected into this attempt. */
 export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: boolean): ReadResponse {
   const member = recorded.name;
   if (outcome.kind !== "responded") return { member, reading: "unknown", status: 0 };
@@ -49,7 +52,7 @@ export function readingOf(response: Responded, recorded: Responded): Reading {
   if (usual >= 400 && status === usual) return "success";
   const isUnusual = (has: (one: Responded) => boolean): boolean => has(response) && !has(recorded);
   if (status >= 500 || isUnusual(saysInProgress) || isUnusual((one) => one.status === 202)) return "unknown";
-  // A form that comes back, or a redirect to another page, is a refusal.
+  // An HTML form that is shown again, or a redirect to another page than recorded, also counts as a refusal.
   return status >= 400 || isUnusual(saysNo) || !isSamePage(response, recorded) ? "refusal" : "success";
 }
 
@@ -60,7 +63,7 @@ function statusOf(response: Responded, recorded: Responded): number {
 
 function readingUnderFault(response: Responded, recorded: Recorded): Reading {
   const { response: usual, onceBy, key } = recorded;
-  // The sender of a webhook reads only the status, so it does not come again after an error inside a 200.
+  // A webhook sender reads only the status, so it does not retry after an error in the body of a 200.
   if (onceBy === "event" && key !== undefined && response.status < 300) return "success";
   const actual = readingOf(response, usual);
   const isDoubtful =
@@ -70,7 +73,10 @@ function readingUnderFault(response: Responded, recorded: Recorded): Reading {
   return actual === "success" && isDoubtful ? "unknown" : actual;
 }
 
-/** An outer field that never varies has another value, and most of the result is missing. That is an error. */
+/**
+ * Detects an error body: a normally constant top-level field has changed,
+ * and at least half of the recorded fields are missing.
+ */
 function lacksResult(response: Responded, { response: recorded, varyingFields }: Recorded): boolean {
   const [actual, usual] = [bodyFields(response.body.text, ""), [...bodyFields(recorded.body.text, "")]];
   const kept = usual.filter(([name]) => actual.has(name));
@@ -81,14 +87,17 @@ function lacksResult(response: Responded, { response: recorded, varyingFields }:
   );
 }
 
-/** Empty unless the response has the whole result, so that the code of an error never counts as varying. */
+/**
+ * The fields that differ from the recorded response.
+ * Empty if any field is missing, so that an error code never counts as varying.
+ */
 export function varyingFieldsOf(response: Responded, recorded: Responded): readonly string[] {
   const [actual, usual] = [bodyFields(response.body.text, ""), [...bodyFields(recorded.body.text, "")]];
   if (!usual.every(([name]) => actual.has(name))) return [];
   return usual.flatMap(([name, value]) => (actual.get(name) === value ? [] : name));
 }
 
-/** One part may be the name of a new object, which the recorded page then has too. */
+/** Whether two responses lead to the same page. A path segment that is an id in either one matches anything. */
 function isSamePage(response: Responded, recorded: Responded): boolean {
   const [page = [], usual = []] = [response, recorded].map((one) => pageOf(one).split("/"));
   return (
@@ -100,7 +109,7 @@ function saysNo({ headers, body }: Responded): boolean {
   return SAYS_NO.test(`${headers["location"]} ${body.text}`) || FAILED_STATUS.test(body.text);
 }
 
-/** A page can show an error in any words, and a redirect can lead to such a page. */
+/** Whether the response may be an error that cannot be recognised: a redirect, or an HTML page with changed text. */
 function mayHideError({ status, headers, body }: Responded, recorded: Responded): boolean {
   if (isRedirect(status)) return true;
   return /html/.test(headers["content-type"] ?? "") && withoutIds(body.text) !== withoutIds(recorded.body.text);
@@ -113,7 +122,7 @@ function idsIn({ body }: Responded, { idFields = [] }: Recorded): Readonly<Recor
   return Object.fromEntries(fields.slice(0, IDS_MAX).map(([name, value]) => [name, hashed(value.replaceAll('"', ""))]));
 }
 
-/** A replay from the database may spell 10 as "10.00". */
+/** Hashes the amounts of a response in a normal form, because a replay from the database may spell 10 as "10.00". */
 function amountsIn({ body }: Responded, { amountFields = [] }: Recorded): Pick<ReadResponse, "amounts"> {
   if (amountFields.length === 0) return {};
   const fields = [...bodyFields(body.text, "")].filter(([name]) => amountFields.includes(name));

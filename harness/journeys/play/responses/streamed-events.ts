@@ -4,7 +4,7 @@ import { isMap, parseJson } from "../../../core/json.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 
 const STREAM_TYPE = /event-stream|nd-?json|json-?(l|seq)|stream\+json|json-stream/i;
-/** Such as `error`, `response.failed`, `RUN_ERROR`, or `[ERROR]`. */
+/** Matches the names of error events, such as `error`, `response.failed`, `RUN_ERROR`, or `[ERROR]`. */
 const ERROR_NAME = /(^|[^a-z])(err(or)?|fail(ed|ure)?|exception|fatal)([^a-z]|$)|[a-z](Error|Failed)$/i;
 const ERROR_FIELD = /^(err|errors?|error_?(message|msg|code|text)|exception)$/i;
 const NAME_FIELDS = ["type", "event", "kind", "status"];
@@ -20,14 +20,14 @@ export function hasErrorEvent(response: Responded, recorded: Responded): boolean
   return countIn(response) > countIn(recorded);
 }
 
-/** It is a stream without the event with which the recorded stream has ended. */
+/** Whether a streamed response lacks the final event of the recorded stream. */
 export function endsEarly(response: Responded, recorded: Responded): boolean {
   const last = eventsIn(recorded).findLast(({ name }) => name !== undefined)?.name;
   const events = eventsIn(response);
   return last !== undefined && events.length > 0 && events.every(({ name }) => name !== last);
 }
 
-/** Many services stream under the type of plain text or of JSON. A line of the tail may be cut, and is then skipped. */
+/** Parses the events of a streamed response, even if its content type is plain text or JSON. Truncated lines are skipped. */
 function eventsIn({ headers, body }: Responded): readonly StreamedEvent[] {
   const lines = `${body.text}\n${tailOf(body)}`.split(/[\r\n]+/).filter((line) => line !== "");
   const [first = ""] = lines;

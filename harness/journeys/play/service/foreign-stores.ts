@@ -1,4 +1,4 @@
-/** Names the stores that a service uses beside those of the run. No checkpoint holds them. */
+/** Lists the data stores that the service uses but Idemproof does not manage. Checkpoints cannot restore them. */
 import { usedDatabases } from "../../../environment/databases/used-databases.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import type { TargetFile } from "../../../model/target/target.ts";
@@ -6,11 +6,11 @@ import type { TargetFile } from "../../../model/target/target.ts";
 export const NO_SUPPORT =
   "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";
 
-/** By the name under which a run starts such a server. */
+/** The URL schemes of each kind of server that Idemproof can start. */
 const SCHEMES = { postgres: /^postg/, mysql: /^(mysql|mariadb)/, redis: /^(redis|valkey)/, amqp: /^amqp/ };
 const SCHEME = /^(?:jdbc:)?([a-z][\w+]*):\/\//;
 
-/** In sentences. They name a setting, and never its value, which may hold a password. */
+/** One message for each unmanaged store. A message names the setting but never its value, which may hold a password. */
 export function foreignStores(file: TargetFile, running: RunningTarget): readonly string[] {
   const { otherServers = [], unknownStores = [] } = running;
   const others = [...otherServers, ...unknownStores.map((service) => `the compose service ${service}`)];
@@ -35,7 +35,7 @@ function onSharedServers(running: RunningTarget): readonly string[] {
 }
 
 function settingsOf({ start, tables, effects, totals }: TargetFile): readonly (readonly [string, string])[] {
-  // In a stack, a URL names one of its services.
+  // Skip the variables under Docker Compose, where a URL points to a service of the same stack.
   const variables = Object.entries(start?.compose === undefined ? (start?.env ?? {}) : {});
   const queried = Object.entries({ tables, effects, totals }).flatMap(([name, source]) =>
     source !== undefined && "on" in source ? [source.on ?? []].flat().map((url) => [`${name}.on`, url] as const) : [],

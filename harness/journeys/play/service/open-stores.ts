@@ -9,17 +9,17 @@ import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
 import type { UserRights } from "./user-rights.ts";
 
 export interface OpenedStores {
-  /** The caller disposes of each. */
+  /** The caller must dispose of each store. */
   readonly stores: readonly RestorableStore[];
-  /** A sentence for each store that keeps its state through a restore. It grows with what the service does. */
+  /** One message for each store that a restore does not reset. The list can grow while the service runs. */
   readonly unrestored: readonly string[];
-  /** A sentence for what is restored, but has no rows to compare. It does not keep a run from passing. */
+  /** One message for each item that is restored but has no rows to compare. These do not prevent a pass. */
   readonly uncompared: readonly string[];
 }
 
 /**
- * Call it before the first request that a checkpoint is to hold. With `rights`, the service obeys its row security.
- * `logsWrites`: large tables get triggers, which make checkpoints fast, and the writes of the service a little slower.
+ * Opens the stores for checkpoints. Call this before the first request. With `rights`, row-level security applies to
+ * the service. `logsWrites` adds triggers to large tables, which speed up checkpoints and slightly slow down writes.
  */
 export async function openStores(
   { running, target, signal }: Pick<Stage, "running" | "target" | "signal">,
@@ -35,7 +35,7 @@ export async function openStores(
     if (typeof opened === "string") return void refused.push(`${name} is not restored, because ${opened}`);
     const store = namedStore(name, opened, owners);
     stores.push(store);
-    // The first reading takes the names of the tables, so they are the same in every run.
+    // Read each store now: the first read reserves its table names, so name clashes resolve the same way in every run.
     await store.read();
   };
   const standIns = [running.dependencies?.standIns ?? [], running.processor?.standIn ?? []].flat();

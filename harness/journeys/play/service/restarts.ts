@@ -1,4 +1,4 @@
-/** Kills and restarts the replicas and workers of the service between or during plays. */
+/** Kills and restarts the replicas and workers of the service. */
 import { settleAll } from "../../../core/settle-all.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import { until } from "../../../environment/until.ts";
@@ -34,7 +34,7 @@ export class Restarts {
     });
   }
 
-  /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
+  /** Restarts the queue workers, because they look for stalled and delayed jobs only at startup and on an in-memory timer. */
   async queueWorkers(): Promise<void> {
     const { workers } = this.#running();
     const names = workers?.all.map(({ name }) => name) ?? [];
@@ -47,7 +47,7 @@ export class Restarts {
     });
   }
 
-  /** A service may read its stores into memory when it starts, so they are written first. */
+  /** Restarts every process. `meanwhile` writes the stores while all are down, because a service may cache data at startup. */
   async all(meanwhile: () => Promise<unknown>): Promise<void> {
     const { urls, controls, workers } = this.#running();
     const names = workers?.all.map(({ name }) => name) ?? [];
@@ -57,7 +57,8 @@ export class Restarts {
         ...names.map((name) => workers?.kill(name)),
       ]);
       await meanwhile();
-      // The schema exists, so they start together. One that collides with another is started again.
+      // Start all processes in parallel, since the migrations have already run.
+      // A process that fails in a collision is started again.
       await settleAll([
         ...urls.map((_, replica) => controls.restart?.(replica)),
         ...names.map((name) => workers?.untilBack(name)),

@@ -1,4 +1,7 @@
-/** The running service with all that the run owns of it. It takes checkpoints, and restores them in place. */
+/**
+ * The running service together with its data stores.
+ * Takes checkpoints of the stores, and restores them while the service runs.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../../core/settle-all.ts";
@@ -24,21 +27,21 @@ import { Restarts } from "./restarts.ts";
 import { StartWrites } from "./start-writes.ts";
 import { UserRights } from "./user-rights.ts";
 
-/** A handler may write just after its response. */
+/** The shortest idle time to wait for, because a handler may write just after its response. */
 export const QUIET_MS = 10;
-/** A wait for a slower poll would cost each trial too much. */
+/** The longest polling interval that trials wait for. Waiting longer would make every trial too slow. */
 export const POLL_MS_MAX = 3_000;
 /** For how long the idle service is observed. The longer time is for a poll that came only once. */
 const OBSERVE_MS = { least: 1_200, most: 2_400 };
-/** Limit for work that never stops. */
+/** The timeout for a service that never becomes idle. */
 const SETTLE_MS = 5_000;
 
 export interface RestoreOptions {
-  /** The service keeps state in its memory. */
+  /** Also restart the processes, for a service that keeps state in memory. */
   readonly restarts?: boolean;
-  /** The service signs or compares its stored times, so they cannot be made as young as they were. */
+  /** Restore timestamps unchanged instead of shifting them to the present, for a service that signs or compares them. */
   readonly keepsTimes?: boolean;
-  /** All counters jump ahead, which shows the values that come from them. */
+  /** Advance all id sequences, to reveal which stored values come from them. */
   readonly skipsIds?: boolean;
 }
 
@@ -50,19 +53,22 @@ export class RestorableTarget implements AsyncDisposable {
   readonly strays = new StrayWrites();
   readonly gate: Gate;
   readonly restarts: Restarts;
-  /** The environments of a journey share it. */
+  /** The nondeterministic tables and columns. All parallel copies of the service share this object. */
   noise: Noise;
-  /** Neither a restart nor a new recording has made each route play clean. */
+  /** Set when some route is not reproducible even after a restart and a new recording. Differing tables are then ignored. */
   isLastResort = false;
-  /** A restart has not cured a control on this recording, so the next one would not either. */
+  /** Set when a control run has failed even after a restart. No more restarts are tried for control runs on this recording. */
   isRestartUseless = false;
-  /** A restart has cured a route. So the plays of one route may leave a memory that does not suit the next. */
+  /**
+   * Set when a restart has made a route work again,
+   * which shows that in-memory state can leak from one route's trials to the next.
+   */
   hasMemory = false;
-  /** The name of the route that had the last play. */
+  /** The name of the route that ran most recently. */
   lastPlayed = "";
-  /** The times that requests name. They stay as they are. */
+  /** The timestamps that appear in recorded requests. These are never shifted in the stores. */
   readonly namedTimes = new Set<number>();
-  /** By the name of a request whose handler goes on after its response: the last step of that handler. */
+  /** For each request whose handler keeps working after the response: the handler's last statement or call. */
   readonly lastLateSteps = new Map<string, string>();
   readonly rights: UserRights;
   readonly first: Checkpoint;
@@ -100,11 +106,11 @@ export class RestorableTarget implements AsyncDisposable {
     this.#deadlines = new Deadlines(first.atMs);
     this.gate = new Gate(stage.running, this.polls);
     this.restarts = new Restarts(() => this.#stage.running, this.gate, this.polls, rights);
-    // A race may end a process too, and its client then has no response.
+    // Tolerate a process exit at any time, because a race can crash the service too. Its client then gets no response.
     this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
   }
 
-  /** For a run that takes over the running service. Its signal and its secrets apply from now on. */
+  /** Hands the running service over to another run, whose abort signal and secrets apply from now on. */
   movedTo(stage: Stage): this {
     this.#stage = stage;
     return this;
@@ -114,17 +120,17 @@ export class RestorableTarget implements AsyncDisposable {
     return this.noise.varying;
   }
 
-  /** The stores that no checkpoint holds, in sentences. */
+  /** One message for each store that checkpoints cannot restore. */
   get unrestored(): readonly string[] {
     return this.#opened.unrestored;
   }
 
-  /** What is restored but not compared, in sentences. */
+  /** One message for each item that is restored but not compared. */
   get uncompared(): readonly string[] {
     return this.#opened.uncompared;
   }
 
-  /** Learns the polls, and what changes without a request. Resolves to the latter. */
+  /** Watches the idle service to learn its polling. Returns the tables and columns that change without a request. */
   async observeIdle(): Promise<readonly string[]> {
     const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
       const before = await this.checkpoint();
@@ -153,7 +159,10 @@ export class RestorableTarget implements AsyncDisposable {
     return this.#changes(from, to, (row) => this.expiries.hasRunOut(row, to));
   }
 
-  /** Without the usual writes of a start. `isOfRequests` knows the places that requests write. */
+  /**
+   * The changes of a trial, without expired keys and routine startup writes.
+   * `isOfRequests` says whether requests write a table.
+   */
   changesOfPlay(base: Checkpoint, now: Checkpoint, isOfRequests: (place: string) => boolean): readonly StateChange[] {
     return this.#changes(base, now, (row) => {
       this.expiries.note(row, base, now);
@@ -161,12 +170,15 @@ export class RestorableTarget implements AsyncDisposable {
     });
   }
 
-  /** Only what no route compares is left out. */
+  /** Compares two sets of changes, and ignores only what is nondeterministic for all routes. */
   isEqual(one: readonly StateChange[], other: readonly StateChange[]): boolean {
     return differencesBetween(one, other, this.varying).length === 0;
   }
 
-  /** Resolves to the state that the stores then have. Its leases are as young as they were in the checkpoint. */
+  /**
+   * Restores a checkpoint, and returns the resulting state.
+   * Timestamps shift forward, so that leases keep their remaining time.
+   */
   async restore(checkpoint: Checkpoint, options: RestoreOptions = {}): Promise<Checkpoint> {
     this.#stage.signal.throwIfAborted();
     const write = async (): Promise<Checkpoint> => {
@@ -181,14 +193,15 @@ export class RestorableTarget implements AsyncDisposable {
       return this.checkpoint();
     };
     await this.untilUp();
-    // A transaction that the service has left open keeps its locks until the restart. The second write tells any other error.
+    // The write fails if the service has left a transaction open, so restart and write again.
+    // Any other error is thrown then.
     const restored = options.restarts ? null : await this.gate.paused(0, write).catch(() => null);
     if (restored !== null) return restored;
     await this.restarts.all(write);
     return this.gate.paused(QUIET_MS, write);
   }
 
-  /** Makes the times older that were stored since a checkpoint, and that `mayMove` accepts. */
+  /** Backdates by `ms` the timestamps that were stored after the checkpoint `since` and that `mayMove` accepts. */
   async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
     const write = async (): Promise<void> => {
       const now = await this.checkpoint();
@@ -196,7 +209,7 @@ export class RestorableTarget implements AsyncDisposable {
       await this.#write(states);
       this.#deadlines.noteAges(changedRows(now, { ...now, states }));
     };
-    // A row that the service keeps locked cannot age, and its lock does not either.
+    // Ignore a failure on a row that the service keeps locked: real elapsed time would not release that lock either.
     await this.gate.paused(QUIET_MS, write).catch(() => undefined);
     this.polls.wrote([ANY_TABLE]);
     this.polls.disturb();
@@ -206,13 +219,13 @@ export class RestorableTarget implements AsyncDisposable {
     }
   }
 
-  /** Call it when a killed process is about to start again. */
+  /** Call this before a killed process starts again, so that its startup writes can be told apart. */
   async beforeStart(): Promise<void> {
     this.#beforeStart = await this.checkpoint();
     await this.rights.setStarting(true);
   }
 
-  /** Call it when that process is ready. */
+  /** Call this when a restarted process is ready, to record what it wrote at startup. */
   async afterStart(): Promise<void> {
     this.polls.noteStart();
     await this.rights.setStarting(false);
@@ -226,13 +239,16 @@ export class RestorableTarget implements AsyncDisposable {
     await this.settle(QUIET_MS);
   }
 
-  /** Waits for a silence, and for the polls of at most this period. */
+  /** Waits until the service is idle for `quietMs`, and each poll with an interval up to `pollMsMax` has run. */
   async settle(quietMs: number, pollMsMax = 0): Promise<void> {
     await this.untilUp();
     await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax));
   }
 
-  /** Waits for the handlers, which may add a job after their response, and then for the queues. False: a job is still due. */
+  /**
+   * Waits for the handlers, which may enqueue a job after responding, and then for the queues.
+   * Returns false if a job is still pending.
+   */
   async drain(quietMs: number, isAfterFault = false): Promise<boolean> {
     if (this.jobs.isKnown) await this.settle(quietMs);
     const isDone = await this.jobs.untilDone(isAfterFault);
@@ -249,7 +265,7 @@ export class RestorableTarget implements AsyncDisposable {
     await this.#stage.running.supervision?.settled();
   }
 
-  /** A statement waits for a lock. */
+  /** Whether any running statement is waiting for a database lock. */
   async isBlocked(): Promise<boolean> {
     for (const { pid, database } of this.gate.open.sessionsAtWork)
       if (pid !== null && (await this.#locks.blockersOf(pid, database)).length > 0) return true;

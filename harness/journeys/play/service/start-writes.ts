@@ -1,6 +1,6 @@
 /**
- * After a kill, the service starts and gets our readiness check, and both may write. A start without a request shows
- * these writes. Whatever else a start writes is its recovery, and counts.
+ * Learns what the service routinely writes during startup and the readiness check,
+ * so that trials with a kill can ignore it. Any other write at startup is crash recovery, and is compared.
  */
 import { CELL_CHARACTERS_MAX } from "../../../model/run/large-cells.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
@@ -11,16 +11,16 @@ import { RANDOM_ID } from "../state/row-cells.ts";
 interface Write {
   readonly place: string;
   readonly id: string;
-  /** Equal for rows that differ only in ids, numbers, and times. */
+  /** A fingerprint that is equal for rows that differ only in ids, numbers, and times. */
   readonly likeness: string;
 }
 
 export class StartWrites {
   readonly #usual: Write[] = [];
-  /** Since the last restore. */
+  /** The startup writes since the last restore. */
   #ofPlay: Write[] = [];
 
-  /** Takes the states around a start in a trial. */
+  /** Records the writes of a restart during a trial, from the checkpoints before and after it. */
   note(from: Checkpoint, to: Checkpoint): void {
     this.#ofPlay.push(...writesBetween(from, to));
   }
@@ -29,19 +29,22 @@ export class StartWrites {
     this.#ofPlay = [];
   }
 
-  /** Takes the states around a start without a request. False: it has written nothing. */
+  /** Learns the routine writes from a restart without a request. Returns false if there were none. */
   learn(from: Checkpoint, to: Checkpoint): boolean {
     const writes = writesBetween(from, to);
     this.#usual.push(...writes);
     return writes.length > 0;
   }
 
-  /** A start of this play has written there, and no start without a request is known to do so. */
+  /** Whether a restart in this trial wrote to a table that routine startups are not known to write. */
   hasUnknownWriteAt(place: string): boolean {
     return this.#ofPlay.some((one) => one.place === place) && this.#usual.every((one) => one.place !== place);
   }
 
-  /** `isShared`: requests write that place too, so only the same key or an equal row is that of the start. */
+  /**
+   * Whether the row is a routine startup write.
+   * If requests write the table too (`isShared`), the key or the content must match.
+   */
   has({ place, id }: ChangedRow, isShared: boolean): boolean {
     const own = this.#ofPlay.find((one) => one.place === place && one.id === id);
     const isSame = (one: Write): boolean => one.likeness === own?.likeness || (one.id === id && !isNumeric(id));
@@ -49,7 +52,7 @@ export class StartWrites {
   }
 }
 
-/** A call, or a row that a start deletes, is never excused. */
+/** The inserted and updated rows. Outgoing calls and deletes never count as routine startup writes. */
 function writesBetween(from: Checkpoint, to: Checkpoint): readonly Write[] {
   return changedRows(from, to).flatMap(({ place, id, table, after }) =>
     table.dependency === undefined && after !== undefined

@@ -1,18 +1,18 @@
-/** Makes the service obey its row security, although it has a superuser for its starts. */
+/** Enforces row-level security on the service's database user, who is a superuser only during startup. */
 
 import type { Stage } from "../../../runner/stage.ts";
 import { storeAt } from "../../../stores/list.ts";
 import type { RowSecurity } from "../../../stores/store.ts";
 
 export class UserRights implements AsyncDisposable {
-  /** By the name of the database. */
+  /** The row-level security switch of each database, by name. */
   readonly #limited = new Map<string, RowSecurity>();
   readonly #bypassed: string[] = [];
   #needsSuperuser = false;
 
-  /** Resolves to the URL with which the run can still restore that database. */
+  /** Restricts the service's database user. Returns a URL with enough rights to restore the database. */
   async limit(name: string, url: string, stage: Pick<Stage, "running" | "target" | "signal">): Promise<string> {
-    // A compose file chooses its users itself.
+    // A compose file defines its own database users, so leave those unchanged.
     const mayChange = stage.running.ownServers?.includes(name) === true && !stage.target.file.start?.compose;
     const limitedUser = (await storeAt(url)?.rowSecurity?.(url, mayChange, stage.signal)) ?? null;
     if (typeof limitedUser === "string") this.#bypassed.push(limitedUser);
@@ -22,19 +22,19 @@ export class UserRights implements AsyncDisposable {
     return limitedUser.url;
   }
 
-  /** Where row security does not apply, in sentences. */
+  /** One message for each case in which row-level security did not apply. */
   get bypassed(): readonly string[] {
     const tables = this.#needsSuperuser ? [...this.#limited.values()].flatMap((one) => one.tables) : [];
     const ofTest = `the row security of ${tables.join(", ")} did not apply, because the test passes only with a superuser`;
     return tables.length > 0 ? [...this.#bypassed, ofTest] : this.#bypassed;
   }
 
-  /** A process that starts may run migrations. */
+  /** Lifts the restriction while a process starts, because it may run migrations. */
   async setStarting(isStarting: boolean): Promise<void> {
     for (const one of this.#limited.values()) await one.enforce(!isStarting && !this.#needsSuperuser);
   }
 
-  /** Gives the superuser back for good. False: the service has it already. */
+  /** Makes the service's user a superuser permanently. Returns false if it was not restricted. */
   async giveBack(): Promise<boolean> {
     if (this.#needsSuperuser || this.#limited.size === 0) return false;
     this.#needsSuperuser = true;

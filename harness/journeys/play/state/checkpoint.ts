@@ -4,9 +4,9 @@ import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 
 export interface Checkpoint {
-  /** By `Date.now()`. */
+  /** When the checkpoint was taken, as a `Date.now()` value. */
   readonly atMs: number;
-  /** In the order of the stores. */
+  /** One state for each store, in the order in which the stores were opened. */
   readonly states: readonly StoreState[];
 }
 

@@ -8,7 +8,7 @@ import { maskedChanges } from "./masked-changes.ts";
 const BEGAN_MS = Date.parse("2026-03-01T09:00:00Z");
 const MINUTE_MS = 60_000;
 
-/** Both in minutes after the start of the run. */
+/** `now` and `until` are minutes after the start of the run. */
 function checkpoint(now: number, until: number): Checkpoint {
   const rows = [{ id: "1", until: new Date(BEGAN_MS + until * MINUTE_MS).toISOString() }];
   return {

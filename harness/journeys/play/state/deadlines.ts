@@ -1,6 +1,6 @@
 /**
- * Finds the stored times that a play has set ahead, such as the end of a paid period. Their days alone would hide an
- * extension of two hours that was applied twice.
+ * Finds the future timestamps that a trial has written, such as the end of a paid period.
+ * Other timestamps are compared only by day, which would hide a two-hour extension that was applied twice.
  */
 import { type Deadline, FINEST_SECONDS } from "../../../model/run/deadline.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
@@ -8,26 +8,30 @@ import type { ChangedRow, Checkpoint } from "./checkpoint.ts";
 import { cellsOf } from "./row-cells.ts";
 import { epochMsOf, WHOLE_TIME } from "./stored-times.ts";
 
-/** A nearer time is a stamp or a short lease. */
+/** A timestamp less far in the future is a creation time or a short lease, and not a deadline. */
 const AHEAD_SECONDS_MIN = 30;
 
 export class Deadlines {
   readonly #beganMs: number;
-  /** By column: the least extension so far. Later in a run, the clock alone could explain one of that size. */
+  /**
+   * The first extension seen in each column, in seconds.
+   * Later in the run, elapsed time could otherwise hide one of that size.
+   */
   readonly #steps = new Map<string, number>();
-  /** By cell: its value after the last ageing, and by how many seconds it is older in all. */
+  /** For each backdated cell: its latest value, and the total seconds by which it was backdated. */
   readonly #ages = new Map<string, { readonly at: number; readonly seconds: number }>();
 
   constructor(beganMs: number) {
     this.#beganMs = beganMs;
   }
 
-  /** By column. */
+  /** The deadlines that were set or moved in this row, by column. */
   in(row: ChangedRow, from: Checkpoint, to: Checkpoint): Readonly<Record<string, Deadline>> {
     const [began, now] = [from.atMs / 1000, to.atMs / 1000];
     const deadlines = timesIn(row).flatMap(({ column, id, at: stored, was }) => {
       const age = this.#ages.get(id);
-      // The service may have computed its value from an aged one.
+      // Undo the backdating.
+      // If the service has rewritten the cell, perhaps from the backdated value, widen the tolerance instead.
       const [at, doubt] = age?.at === stored ? [stored + age.seconds, 0] : [stored, age?.seconds ?? 0];
       if (at < now + AHEAD_SECONDS_MIN || !this.#isMoved(`${row.place}.${column}`, at - was, to)) return [];
       return [[column, { at, ahead: Math.round(at - began), slack: Math.ceil(now - began) + doubt }] as const];
@@ -35,7 +39,7 @@ export class Deadlines {
     return Object.fromEntries(deadlines);
   }
 
-  /** `rows`: what an ageing has changed. */
+  /** Records how far the timestamps in these rows were backdated. */
   noteAges(rows: readonly ChangedRow[]): void {
     for (const { id, at, was } of rows.flatMap(timesIn))
       this.#ages.set(id, { at, seconds: was - at + (this.#ages.get(id)?.seconds ?? 0) });
@@ -45,7 +49,10 @@ export class Deadlines {
     this.#ages.clear();
   }
 
-  /** An expiry that each request renews moves with the clock. NaN: the cell had no time. */
+  /**
+   * Whether a deadline moved further than elapsed time explains, unlike a sliding expiry.
+   * `seconds` is NaN if the cell had no time before.
+   */
   #isMoved(site: string, seconds: number, { atMs }: Checkpoint): boolean {
     const [size, step] = [Math.abs(seconds), this.#steps.get(site) ?? Infinity];
     if (Number.isNaN(size)) return true;
@@ -55,7 +62,7 @@ export class Deadlines {
   }
 }
 
-/** In seconds. The expiry of a key is left out, because Redis sets it. */
+/** The changed timestamps of a row, in epoch seconds. The expiry of a Redis key is left out, because Redis sets it. */
 function timesIn({ place, id, before = {}, after = {} }: ChangedRow) {
   const old = cellsOf(before);
   const secondsOf = (text?: string | null): number => (text?.match(WHOLE_TIME) ? epochMsOf(text) / 1000 : Number.NaN);

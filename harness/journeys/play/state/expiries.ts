@@ -1,17 +1,20 @@
-/** A key of Redis expires by the clock, so a slow trial loses keys that a fast clean play keeps. No request has done that. */
+/**
+ * Tells expired Redis keys from deleted ones.
+ * A slow trial loses keys that a fast baseline still has, which is no fault of the service.
+ */
 import { isInRedis } from "../../../model/run/writes.ts";
 import type { ChangedRow, Checkpoint } from "./checkpoint.ts";
 
-/** A checkpoint reads the stores up to this much later than its time. */
+/** How long after a checkpoint's timestamp the stores may actually be read. */
 const READING_MS = 500;
 
 export class Expiries {
-  /** The keys that a play has deleted before their time. Their absence is the work of a request. */
+  /** The Redis keys that vanished before their expiry, so that a request must have deleted them. */
   readonly #deleted = new Set<string>();
-  /** By place: the shortest time from the start of a play to the expiry of a key that it has changed. */
+  /** For each key pattern: the shortest time from the start of a trial to the expiry of a key that it changed. */
   readonly #lifeMs = new Map<string, number>();
 
-  /** Call it with each row that a play has changed. */
+  /** Records the expiry of a changed Redis key. Call this for every row that a trial has changed. */
   note(row: ChangedRow, from: Checkpoint, to: Checkpoint): void {
     const { place, after } = row;
     const expiry = expiryOf(row);
@@ -21,13 +24,13 @@ export class Expiries {
     if (after === undefined && atMs > to.atMs + READING_MS) this.#deleted.add(id);
   }
 
-  /** The key was there before, and only the clock has removed it. */
+  /** Whether a Redis key is missing only because it has expired. */
   hasRunOut(row: ChangedRow, to: Checkpoint): boolean {
     const expiry = row.after === undefined ? expiryOf(row) : undefined;
     return expiry !== undefined && expiry.atMs <= to.atMs + READING_MS && !this.#deleted.has(expiry.id);
   }
 
-  /** A key of this place may expire during a play of that length. */
+  /** Whether a Redis key with this pattern may expire during a trial that lasts `playMs`. */
   mayRunOut(place: string, playMs: number): boolean {
     return (this.#lifeMs.get(place) ?? Infinity) <= playMs + READING_MS;
   }

@@ -1,4 +1,4 @@
-/** The changes between two checkpoints in a form that is equal for equal plays, and that holds no secret. */
+/** Lists the changes between two checkpoints with random ids, times, and secrets masked, so that identical runs compare equal. */
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
@@ -12,26 +12,26 @@ import type { Deadlines } from "./deadlines.ts";
 import { cellsOf, RANDOM_ID } from "./row-cells.ts";
 import { epochMsOf, TIME } from "./stored-times.ts";
 
-/** A word, a recent date, or a mask helps a reader. Any other text may be personal. */
+/** The values that are shown unhashed: a single word, a recent date, or a placeholder. Other text may be personal data. */
 const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
 const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
 const DAY_MS = 86_400_000;
-/** The days of a mask begin where no usual period ends, and far from the times that a trial makes older. */
+/** Timestamps are rounded to days. This odd fraction keeps the rounding boundary away from usual periods and simulated delays. */
 const DAY_OFFSET = 0.31;
-/** A number that is further from now is no time. */
+/** A number is read as a Unix timestamp only if it is within this many days of now. */
 const DAYS_MAX = 400;
 
 export interface Masks {
   /** When the recording began. */
   readonly beganMs: number;
   readonly secrets: readonly string[];
-  /** Without it, times are compared only in days. */
+  /** Tracks future timestamps precisely. If omitted, timestamps are compared only by day. */
   readonly deadlines?: Deadlines;
-  /** The run itself or the clock has changed this row. */
+  /** Selects the rows to ignore, such as expired keys and the writes of a restart. */
   readonly isLeftOut?: (row: ChangedRow) => boolean;
 }
 
-/** Each look at a play meets the same file again. */
+/** Caches the hash of the last large value, because every read of the stores sees the same uploaded file. */
 let lastFile = { value: "", hash: "" };
 
 export function maskedChanges(
@@ -52,7 +52,7 @@ export function maskedChanges(
   };
   return changedRows(from, to).flatMap((row) => {
     if (isLeftOut?.(row)) return [];
-    // A number of ten digits may only look like a time.
+    // Drop deadlines in the far future, because a ten-digit number may only look like a Unix timestamp.
     const ahead = Object.entries(deadlines?.in(row, from, to) ?? {}).filter(
       ([, one]) => one.ahead < DAYS_MAX * (DAY_MS / 1000),
     );
@@ -65,7 +65,7 @@ export function maskedChanges(
   });
 }
 
-/** `moved`: the columns that have changed, even if their days are the same. */
+/** Masks one changed row. `moved` lists the timestamp columns that count as changed even within the same day. */
 function changeOf(
   row: ChangedRow,
   mask: (column: string, value: string) => string,
@@ -77,7 +77,7 @@ function changeOf(
   if (row.after === undefined) return { place, kind: "delete", row: mask("", id), cells: {} };
   const after = cellsOf(row.after);
   if (row.before === undefined) {
-    // A failed try uses up a number.
+    // Leave out a numeric primary key, because a rolled-back insert uses up a sequence value.
     const columns = Object.keys(after).filter(
       (one) => after[one] !== null && !(table.key.join() === one && isNumeric(after[one])),
     );

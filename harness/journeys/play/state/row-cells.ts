@@ -1,11 +1,11 @@
-/** The cells of a stored row, with those inside its documents. */
+/** Flattens a stored row into cells, including the values inside its JSON columns. */
 import { parseJson } from "../../../core/json.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 
 export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[\da-f]{20,}/gi;
 
-/** Each value of a JSON document is a cell, also if the document is a text in another one. */
+/** Gives each value of a JSON column its own cell, even if the JSON is nested in a string. */
 export function cellsOf(row: Row): Row {
   const cells = Object.entries(row).flatMap(([column, value]) => {
     if (value === null || !/^[[{]/.test(value) || parseJson(value) === undefined) return [[column, value]];

@@ -1,9 +1,9 @@
-/** Reads and moves the times in stored values. A lease that is made older runs out without a wait. */
+/** Parses and shifts the timestamps in stored values. Backdating a lease makes it expire without a real wait. */
 import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
 
-/** ISO 8601 or SQL, or a count of seconds or their parts since 1970. */
+/** Matches a timestamp in ISO 8601 or SQL form, or a Unix time in seconds down to nanoseconds. */
 export const TIME =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?<![\dA-Za-z.])[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?![\dA-Za-z])/g;
 export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
@@ -16,15 +16,15 @@ const QUARTER_HOUR_MS = 900_000;
 
 export interface TimeShift {
   readonly seconds: number;
-  /** Values that this state has too stay as they are. */
+  /** An earlier state. Values that have not changed since then are not shifted. */
   readonly since: StoreState | undefined;
-  /** Also the times inside JSON move. */
+  /** Whether timestamps inside JSON values are shifted too. */
   readonly isDeep: boolean;
-  /** `site`: such as `jobs.run_at`, or `jobs.data/until` inside a document. */
+  /** Decides whether to shift a timestamp. `site` is its column, such as `jobs.run_at`, or `jobs.data/until` inside JSON. */
   moves(epochMs: number, site: string): boolean;
 }
 
-/** To the second. */
+/** Parses a timestamp, and drops fractions of a second. */
 export function epochMsOf(time: string): number {
   if (!time.includes(":")) return Number(time.slice(0, SECONDS_DIGITS)) * 1000;
   const [, hours = "+00", minutes = "00"] = /([+-]\d\d):?(\d\d)?$/.exec(time.slice(DATE_AND_SECONDS)) ?? [];
@@ -57,25 +57,31 @@ function shiftedTable(name: string, table: TableState, old: TableState | undefin
   return withRowMap(table, withEdits(table.rows, changed));
 }
 
-/** Empty unless a field of a document has its value there. A name with digits may be data. */
+/**
+ * The name of the JSON field whose value starts at `at`, or an empty string.
+ * Names with digits are skipped, because they may be data.
+ */
 function fieldAt(text: string, at: number): string {
   const [, field] = /"([a-z_]+)":\s?"?$/i.exec(text.slice(Math.max(0, at - FIELD_CHARACTERS_MAX), at)) ?? [];
   return field === undefined ? "" : `/${field}`;
 }
 
-/** The service finds a row by such a column, so another value there makes it another row. */
+/** Whether the column is part of a primary, unique, or foreign key. Shifting its value would change the row's identity. */
 function isIdentity({ key, unique, types }: TableState, column: string): boolean {
   return key.includes(column) || unique?.includes(column) === true || types?.[column] === "id";
 }
 
-/** A full hour or a midnight, or the last moment before it, names a period. No clock reading is so round. */
+/**
+ * Whether a timestamp is on or just before a quarter hour.
+ * A time that round is the boundary of a period, and not a clock reading.
+ */
 function isEdgeOfPeriod(time: string): boolean {
   const fraction = time.includes(":") ? (/\.(\d+)/.exec(time)?.[1] ?? "") : time.slice(SECONDS_DIGITS).replace(".", "");
   const ms = epochMsOf(time) % QUARTER_HOUR_MS;
   return (ms === 0 && /^0*$/.test(fraction)) || (ms === QUARTER_HOUR_MS - 1000 && /^9*0*$/.test(fraction));
 }
 
-/** The form, the fraction, and the zone stay. */
+/** Adds seconds to a timestamp, and keeps its format, fraction, and time zone. */
 function shifted(time: string, seconds: number): string {
   if (!time.includes(":")) return `${Number(time.slice(0, SECONDS_DIGITS)) + seconds}${time.slice(SECONDS_DIGITS)}`;
   const moved = new Date(epochMsOf(time.slice(0, DATE_AND_SECONDS)) + seconds * 1000).toISOString();

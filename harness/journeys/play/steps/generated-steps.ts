@@ -1,4 +1,4 @@
-/** Takes the steps of a trial that `fuzz` has composed. Unlike in other trials, a request can stay paused across steps. */
+/** Executes the steps of a trial that `fuzz` has generated. Unlike in other trials, a request can stay paused across steps. */
 import { deferred } from "../../../environment/deferred.ts";
 import { until } from "../../../environment/until.ts";
 import { expiredPauses, type GeneratedStep } from "../../../model/run/generated-plan.ts";
@@ -7,16 +7,16 @@ import type { Play } from "../play.ts";
 import { QUIET_MS } from "../service/restorable-target.ts";
 import { failAt } from "./play-steps.ts";
 
-/** A request that is silent for this much longer than it usually takes waits for a paused one. */
+/** A request that is inactive for this long beyond its usual duration counts as blocked by a paused request. */
 const BLOCKED_AFTER_MS = 400;
-/** The client of a paused request must not give up. */
+/** The longest pause of a request, which must stay below the client's timeout. */
 const PAUSE_MS_MAX = 4_000;
-/** The key must still be valid when the client retries. */
+/** The time to reserve for the client's retry, so that the idempotency key has not expired by then. */
 const RETRY_WITHIN_MS = 1_500;
 
 /**
- * False: a point was not reached, or the steps have outlasted the key. `watch` is called right before each step, and
- * returns what to call right after it.
+ * Returns false if a breakpoint was missed, or if the steps outlasted the idempotency key.
+ * `watch` is called before each step, and returns a function to call after it.
  */
 export async function takeGeneratedSteps(
   play: Play,
@@ -34,7 +34,7 @@ export async function takeGeneratedSteps(
     if (index > 0) await target.settle(quietMs);
     if (step.afterMs) {
       await paused.beside(play.ageTo(step.afterMs, false));
-      // The next ageing counts from here, because a request may take a new lease before it.
+      // Reset the simulated time, because a later request may take a new lease that must be able to expire too.
       delete play.end.agedMs;
     }
     const onEnd = watch?.();
@@ -55,7 +55,7 @@ async function take(play: Play, step: GeneratedStep, paused: PausedRequests): Pr
 }
 
 class PausedRequests implements AsyncDisposable {
-  /** They had to go on, because a step waited for them. */
+  /** Whether the paused requests were resumed early, because they blocked a later step. */
   wereForced = false;
   readonly #play: Play;
   readonly #all: { readonly since: number; readonly resume: () => void; readonly ended: Promise<unknown> }[] = [];
@@ -64,7 +64,7 @@ class PausedRequests implements AsyncDisposable {
     this.#play = play;
   }
 
-  /** False: the request has ended without that point. */
+  /** Sends a request, and pauses it at `at`. Returns false if the request ended without reaching that step. */
   async add(members: readonly string[], at: HandlerPoint): Promise<boolean> {
     const [reached, resumed, since] = [deferred(), deferred(), performance.now()];
     const onHit = async (): Promise<"go"> => {
@@ -73,14 +73,14 @@ class PausedRequests implements AsyncDisposable {
       return "go";
     };
     const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, onHit });
-    // All other requests go to the first replica, which may serve only one at a time.
+    // Avoid the first replica: it gets all other requests, and may serve only one at a time.
     const ended = this.#play.send(members, this.#all.length + 1);
     const isReached = await Promise.race([reached.promise.then(() => true), ended.then(() => false)]).finally(disarm);
     this.#all.push({ since, resume: resumed.resolve, ended });
     return isReached;
   }
 
-  /** Lets the paused requests go on if the work cannot end without them. */
+  /** Awaits `work`, and resumes the paused requests if they block it. */
   async beside<Value>(work: Promise<Value>): Promise<Value> {
     const [first] = this.#all;
     if (first === undefined) return work;

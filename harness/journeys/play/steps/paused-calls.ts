@@ -3,7 +3,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { isSamePoint } from "../gate/point-names.ts";
 
-/** By their sites. `points`: those of a clean play. */
+/** Returns the routes of the dependency calls that follow each pause. `points` are the steps of a baseline run. */
 export function callsAfterPauses({ steps }: TrialPlan, points: readonly ObservedStep[]): readonly string[] {
   return steps.flatMap((step) => {
     if (step.do !== "overtake" || step.pauseMs === undefined) return [];

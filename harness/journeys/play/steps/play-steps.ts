@@ -1,4 +1,4 @@
-/** Takes the steps of a trial on a checkpoint. The gate places each hold and each fault. */
+/** Executes the steps of a trial: sends the requests, and sets the breakpoints that pause them or inject faults. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "../../../environment/deferred.ts";
@@ -15,11 +15,11 @@ import type { Action, Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
 
-/** Limits for a hold. The held request must not run into a timeout of its own. */
+/** The bounds for pausing a request at a breakpoint. A longer pause could trigger a timeout in the service. */
 const HOLD_MS = { least: 250, most: 1_300 };
-/** A response that does not wait for the point of a kill gets out in this time. */
+/** The delay before a kill, in which a response that is already on its way can reach the client. */
 const BEFORE_KILL_MS = 30;
-/** On a busy machine, late work may come this much later than usual. */
+/** The extra time that background work gets to reach a breakpoint on a busy machine. */
 const LATE_MS = 300;
 
 /** A server notices a closed connection in this time. */
@@ -27,7 +27,7 @@ const AFTER_DISCONNECT_MS = 50;
 
 type StepOf<Kind> = Extract<ObjectStep, { do: Kind }>;
 
-/** `pollMsMax`: which polls run between two steps. False: a point was not reached. */
+/** Returns false if a breakpoint was missed. Between steps, waits for the polls with an interval up to `pollMsMax`. */
 export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean> {
   const { target, quietMs } = play.setting;
   const { steps, kind } = play.trial.plan;
@@ -37,7 +37,7 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
       if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
       await play.ageTo(step.agedMs, false);
       if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
-      // The step takes a new lease, which must be able to run out too.
+      // Reset the simulated time, because this step takes a new lease that must be able to expire too.
       delete play.end.agedMs;
     }
     if (step.do === "deliver" && step.members.length === 0) continue;
@@ -60,7 +60,7 @@ async function overtake(
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
     }
-    // Between a reply and the next statement only the memory of that process can change.
+    // A pause after a statement tests in-memory state, so the competing request must go to the same process.
     const replica = isAfter ? Number(process) || 0 : 1;
     await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
     if (!thenFails || play.open.length > 0) return "go";
@@ -78,7 +78,7 @@ async function overtake(
   }
 }
 
-/** False: the point was not reached. */
+/** Sends a request, and injects the fault. Returns false if the request never reached the step to fail. */
 export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
   const { tools, target } = play.setting;
   const { trial } = play;
@@ -118,7 +118,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       play.stoppedAfter = effectsBefore;
     if (id === "kill") await target.beforeStart();
   };
-  // What a process sends when it starts again is no poll.
+  // `asking` keeps the startup statements of a restarted process from being mistaken for polling.
   await target.gate.asking(() => tools.faults.around(step, names, work, arm));
   if (id === "kill") await target.afterStart();
   if (isReached && fault.thenKills) {
@@ -132,7 +132,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
     await target.afterStart();
   }
-  // A job that was cut short is due again.
+  // An interrupted job may be picked up again, so the trial must wait for every poll.
   if (at.isLate) target.polls.wrote([ANY_TABLE]);
   if (isReached && form === "decline") await retryAfterDecline(play, member);
   if (isReached && form === "outage") await outlastJob(play, member, at.place);
@@ -144,7 +144,7 @@ function actionOf({ id, form }: HandlerFault): Action {
   return id === "kill" || id === "reply-lost" ? "cut" : "fail";
 }
 
-/** The client hangs up while its request waits at the point, and retries at once. Then the first request goes on. */
+/** Disconnects the client while its request is paused at `at`, sends a retry, and then resumes the first request. */
 async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promise<boolean> {
   const { target, quietMs } = play.setting;
   const { promise: hangsUp, resolve: hangUp } = deferred();
@@ -163,7 +163,7 @@ async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promi
     return "go";
   };
   const breakpoint = new ArmedBreakpoint(play, { at, isAfter: at.kind === "call", onHit });
-  // The handler outlives its client, and its statements are still those of a request.
+  // The handler keeps running after the disconnect, and its statements must not count as background work.
   return target.gate.asking(async () => {
     try {
       await play.send([member], 0, { hangsUp });
@@ -183,7 +183,7 @@ function strikeAt(process: Process, words: string, strike: Parameters<Arm>[0]): 
 function faultStepOf({ id, at }: HandlerFault, operation: string): FaultStep {
   if (id === "response-lost") return { fault: "reset-after-execution", link: "client", replica: 0 };
   if (id === "kill") return { fault: at.isLate ? "kill-worker" : "kill-replica" };
-  // The gate fails the call, so the mock needs no behaviour.
+  // The breakpoint makes the call fail, so the mock needs no failure behaviour of its own.
   if (at.kind === "call" || at.kind === "lookup")
     return { fault: "processor", operation, behaviours: [], call: at.place };
   return id === "reply-lost" ? { fault: "reply-lost" } : { fault: "write-refused" };
@@ -202,16 +202,17 @@ class ArmedBreakpoint {
       if (breakpoint.at.isLate) play.end.isInJob = true;
       const action = breakpoint.onHit(process);
       this.#hit = action;
-      // `untilHit` throws its error.
+      // Let the statement continue after an error. `untilHit` rethrows that error.
       return action.catch(() => "go");
     };
     this.disarm = play.setting.target.gate.arm({ ...breakpoint, onHit });
   }
 
-  /** Call it after the response. False: the work has ended without the point. */
+  /** Waits, after the response, until the breakpoint is hit. Returns false if the service becomes idle first. */
   async untilHit(): Promise<boolean> {
     const { target, quietMs } = this.#play.setting;
-    // On a busy machine, a clean play may have taken a late point for a step of the request.
+    // Always allow extra time: on a busy machine,
+    // the baseline may have mistaken background work for a part of the request.
     const isOver = () => target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0);
     await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
     this.disarm();
@@ -219,7 +220,7 @@ class ArmedBreakpoint {
   }
 }
 
-/** What runs while a handler is held: another request, or else the next poll. */
+/** The competitor that runs while a handler is paused: another request, or else the next background poll. */
 class Rival {
   ended: Promise<unknown> | undefined;
   hasWaited = false;
@@ -231,7 +232,10 @@ class Rival {
     this.#member = member;
   }
 
-  /** It then waits before the point for `resumes`, but not for long, because it may hold a lock that the other one needs. */
+  /**
+   * Runs the competing request, and pauses it before `at` until `resumes`.
+   * The pause is limited, because it may hold a lock that the first request needs.
+   */
   async runUpTo(at: HandlerPoint, resumes: Promise<void>): Promise<void> {
     const onHit = async (): Promise<"go"> => {
       this.hasWaited = true;
@@ -242,13 +246,14 @@ class Rival {
     await this.run(1).finally(disarm);
   }
 
-  /** Resolves when its work has ended, waits for a lock, or has passed the `goal`. */
+  /** Resolves when the competitor has finished, is waiting for a lock, or has passed the statement `goal`. */
   async run(replica: number, goal?: HandlerPoint): Promise<void> {
     const [play, member] = [this.#play, this.#member];
     const { target, quietMs } = play.setting;
     let isDone = member === undefined;
     const { length } = target.gate.observed;
-    // A request that has committed something may have a job of its own, which must meet the held one.
+    // If the competing request has committed, wait for polling:
+    // it may have enqueued a job that must race with the paused job.
     const needsPolls = (): boolean =>
       member === undefined ||
       (play.end.isInJob === true && target.gate.observed.slice(length).some((one) => one.isDurable));
@@ -257,7 +262,7 @@ class Rival {
       this.ended = play.send([member], replica).finally(() => {
         isDone = true;
       });
-      // The step awaits it again, and gets its error.
+      // Avoid an unhandled rejection. The caller awaits `ended` later, and gets the error there.
       this.ended.catch(() => undefined);
     }
     const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
@@ -267,7 +272,8 @@ class Rival {
       if (goal !== undefined && target.gate.observed.slice(length).some(isAtGoal)) return true;
       if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
-      // Not every store tells its lock waits, and a lock may be in the process.
+      // Long inactivity also counts as blocked,
+      // because some stores do not report lock waits, and a lock may be in memory.
       return play.wasBlocked || (!isDone && target.gate.silentMs > HOLD_MS.least + tookMs);
     };
     await until(
