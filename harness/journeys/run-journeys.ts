@@ -72,7 +72,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         stage.journal.record(routeEvent(group, scenario, stage.now()));
       }
     };
-    // An interrupted run does not wait for a trial or an environment that ends slowly.
+    // On an interrupt, save the results at once, without waiting for a slow trial or shutdown.
     using _ = addAbortListener(stage.signal, () => save(records()));
     let isDone = false;
     try {
@@ -81,7 +81,8 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       else if (only) await playRecipe(journey, only, stage);
       else if (chosen?.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
       else {
-        // The snapshot tells the number of routes before the recording does.
+        // The saved snapshot already gives the number of routes,
+        // so parallel copies of the service can start before the recording.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
         const tiers = new Tiers(journey, isQuick);
         stage.trialWatch?.countWith?.(() => cellCountOf(journey));
@@ -109,19 +110,19 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   for (const one of journeys.filter(([name]) => choice.spares.has(name)))
     if (groups.every(({ facts }) => facts.answer === "untested"))
       await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
-  // An inconclusive scenario may run again in this environment.
+  // Reset the stores, because an inconclusive scenario may run again in this environment.
   await target.restore(start);
 }
 
-/** Learns what each repeat does, and runs no trial. */
+/** Learns what each route does when its request is sent twice, without races or faults. */
 async function survey(journey: JourneyRun): Promise<void> {
   await recoverByRestarts(journey, await journey.record(() => true));
   compareWithSnapshot(journey.routes.values(), journey.file);
 }
 
-/** The journeys that are left share the remaining time equally. */
+/** Fuzzes one journey. The remaining time is shared equally among the journeys that are left. */
 async function fuzz(journey: JourneyRun, whole: JourneyFuzz, isWanted: (request: JourneyRequest) => boolean) {
-  // Other commands need not load fast-check.
+  // Import lazily, so that other commands do not load fast-check.
   const { JourneySearch } = await import("./trials/fuzz/journey-search.ts");
   const names = Object.keys(journey.tools.stage.target.file.journeys ?? {});
   const [now, left] = [performance.now(), names.length - names.indexOf(journey.name)];

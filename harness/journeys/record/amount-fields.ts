@@ -1,4 +1,4 @@
-/** The fields of a recorded response that tell the client what was booked. A replay must not change them. */
+/** Finds the amounts and currencies in a recorded response. The response to a retry must repeat them unchanged. */
 
 import { bodyFields } from "../../model/client/request-fields.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
@@ -11,10 +11,10 @@ import { fieldsOf } from "./exact-request.ts";
 
 const FIELDS_MAX = 24;
 const CURRENCY = /^[a-z]{3}$/i;
-/** Such a number is more likely a status of HTTP or a time. */
+/** Matches numbers that are more likely an HTTP status or a Unix timestamp than an amount. */
 const NO_AMOUNT = /^(20\d|\d{10,}(\.\d+)?)$/;
 
-/** A number counts if the request has sent it or has stored it in a column, or if its field is named as a quantity. */
+/** A number counts as an amount if the request sent it or stored it in a column, or if its field is named like a quantity. */
 export function amountFieldsOf(
   request: HttpRequest,
   { body }: Responded,

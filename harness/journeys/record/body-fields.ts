@@ -9,7 +9,7 @@ import { outlineIn } from "./request-content.ts";
 export interface BodyField {
   readonly name: string;
   readonly value: unknown;
-  /** A copy of the request that has this value there. */
+  /** Returns a copy of the request with this field set to `value`. */
   set(value: unknown): HttpRequest;
 }
 

@@ -1,28 +1,31 @@
 /**
- * A large body without its bulk, such as its files and the later rows of an import. Keys and fields are read from the
- * outline and changed there, so their cost does not grow with the body, and all copies of a request share the bulk.
+ * An outline is a large request body with its bulk cut out, such as files or the later rows of an import. Fields are
+ * read and edited in the outline, so the cost does not grow with the body, and all copies of a request share the bulk.
  */
 
-/** A body up to this size is its own outline. */
+/** A body up to this size is kept whole. */
 export const WHOLE_BYTES_MAX = 1024 * 1024;
-/** A longer value, or part of a form, keeps only its two ends. */
+/** A value or form part longer than this has its middle cut out. */
 const VALUE_BYTES_MAX = 4 * 1024;
 const END_BYTES = 512;
-/** Of a list, and of an object, in JSON. */
+/** How many members of a JSON list or object are kept when a large body is shortened. */
 const MEMBERS_MAX = { list: 200, object: 2_000 };
-/** An outline that is still larger is given up. */
+/** If the shortened body is still larger than this, its fields are not read at all. */
 const OUTLINE_BYTES_MAX = 4 * WHOLE_BYTES_MAX;
-/** Where a cut was: inside a value, or between two members. JSON stays valid with both, and no encoding changes the first. */
+/**
+ * The placeholders for removed bytes, inside a value or between JSON members.
+ * Both keep JSON valid, and URL encoding keeps the first.
+ */
 const MARKS = { inValue: "_idemproof_cut_", between: "\r\t\r\t \t\r\t\r \r\r\t" };
 const MARK = new RegExp(Object.values(MARKS).join("|"));
 const [QUOTE, BACKSLASH, COMMA] = Buffer.from('"\\,');
 const [OPENING, CLOSING] = [[...Buffer.from("[{")], [...Buffer.from("]}")]];
 
 export interface Outline {
-  /** With a mark for each cut. */
+  /** The shortened body, with a placeholder for each removed part. */
   readonly text: Buffer;
   readonly cuts: readonly Buffer[];
-  /** It has too many fields, so none of them is in the text. */
+  /** Set if the body has too many fields to shorten, so that none of them can be read. */
   readonly lacksFields?: boolean;
 }
 
@@ -40,20 +43,20 @@ export function outlineOf(body: Buffer, contentType = ""): Outline {
   return { ...without(body, middleOf(body, 0, body.length)), lacksFields: cuts !== undefined };
 }
 
-/** The whole body, in pieces. */
+/** Puts the removed parts back, and returns the full body as a list of buffers. */
 export function piecesOf({ text, cuts }: Outline): readonly Buffer[] {
   if (cuts.length === 0) return [text];
-  // Latin-1 keeps each byte.
+  // Latin-1 converts any bytes to text and back without loss.
   const kept = text.toString("latin1").split(MARK);
   return kept.flatMap((one, at) => [Buffer.from(one, "latin1"), ...cuts.slice(at, at + 1)]);
 }
 
-/** False: an edit has removed a mark. */
+/** Whether the full body can still be rebuilt. False if an edit has deleted the placeholder of a removed part. */
 export function isWhole({ text, cuts }: Outline): boolean {
   return cuts.length === 0 || text.toString("latin1").split(MARK).length === cuts.length + 1;
 }
 
-/** Undefined: it is of a kind without fields. */
+/** The byte ranges to remove from a large body. Undefined if it is neither JSON nor a form. */
 function cutsOf(body: Buffer, contentType: string): readonly Cut[] | undefined {
   const [, boundary] = /^multipart\/.*boundary="?([^";]+)/i.exec(contentType) ?? [];
   if (boundary !== undefined) return cutsBetween(body, `\r\n--${boundary}`);
@@ -76,7 +79,7 @@ function cutsInJson(body: Buffer): readonly Cut[] {
   const cuts: Cut[] = [];
   /** For each open list or object: how many more members it may have. */
   const room: number[] = [];
-  /** The cut that ends with the list or object at this depth. */
+  /** The range being removed now, which ends when the list or object at this depth closes. */
   let open: { readonly from: number; readonly depth: number } | undefined;
   for (let at = 0; at < body.length; at += 1) {
     const byte = body[at] as number;
@@ -104,7 +107,7 @@ function middleOf(body: Buffer, from: number, to: number): readonly Cut[] {
   return [{ from: edgeFrom(body, from + END_BYTES), to: edgeFrom(body, to - 2 * END_BYTES), mark: MARKS.inValue }];
 }
 
-/** The next place that is inside no character and no escape, if there is one nearby. */
+/** Finds a nearby offset at which a cut splits neither a UTF-8 character nor an escape sequence. */
 function edgeFrom(body: Buffer, from: number): number {
   const near = body.toString("latin1", from, from + END_BYTES);
   const edge =

@@ -1,4 +1,7 @@
-/** Finds the caches of a journey. A cache is a place whose removal leaves a clean play unchanged, and which a request fills again. */
+/**
+ * Finds caches by experiment.
+ * A table or Redis key is a cache if emptying it does not change a request's result, and a request refills it.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { TableState } from "../../model/run/store-state.ts";
@@ -11,7 +14,7 @@ import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 const PLACES_MAX = 12;
-/** So many requests after the one that has filled the place are played without it too. */
+/** How many later requests are also replayed with the suspected cache emptied. */
 const LATER_MAX = 3;
 /** A cache is often filled after the response. */
 const LATE_MS = 40;
@@ -19,7 +22,10 @@ const LONG_AGO = "2001-01-01T00:00:00.000Z";
 
 type Result = "filled" | "unchanged" | "changed";
 
-/** It tries the keys that expire, and the tables to which a GET adds a row. `others`: places that are no caches. */
+/**
+ * Returns the caches among the expiring Redis keys and the tables into which a GET inserts.
+ * `others` are known not to be caches.
+ */
 export async function cachesIn(
   tools: TrialTools,
   target: RestorableTarget,
@@ -41,7 +47,7 @@ export async function cachesIn(
       const plays = new CleanPlays(tools, target, one, one === filler ? one.settled : one.before);
       if (results.includes("changed")) break;
       const result = await playWithout(plays, one, place, 0);
-      // A poll may have found the job of only one of the two plays.
+      // A background job may have run in only one of the two replays, so try again and wait for polling.
       const mayBeEarly = result === "changed" && target.polls.size > 0;
       results.push(mayBeEarly ? await playWithout(plays, one, place, POLL_MS_MAX) : result);
     }
@@ -68,7 +74,7 @@ async function playWithout(plays: CleanPlays, request: JourneyRequest, place: st
   const hasSameEffects = differencesBetween(emptied.changes, usual.changes, target.varying).every(
     (one) => one.change.place === place || (one.side === "other" && one.actual?.startsWith("[")),
   );
-  // A counter begins again, where a cache gets its old value.
+  // An emptied counter restarts with another number, whereas a cache is refilled with its old value.
   const hasOtherNumber = target
     .changes(usual.end, emptied.end)
     .some((one) => one.place === place && Object.values(one.was ?? {}).some(isNumeric));
@@ -82,7 +88,7 @@ async function playWithout(plays: CleanPlays, request: JourneyRequest, place: st
 
 function without({ atMs, states }: Checkpoint, place: string): Checkpoint {
   const emptied = (table: TableState): TableState => {
-    // Redis deletes a key whose time has passed.
+    // Remove a Redis key by setting its expiry in the past.
     const expired = [...table.rows].flatMap(([id, row]) =>
       row["expires"] && row["key"] ? [[id, { ...row, expires: LONG_AGO }] as const] : [],
     );

@@ -6,9 +6,9 @@ import type { HttpRequest } from "../../model/target/operation.ts";
 import { isWhole, type Outline, piecesOf } from "./body-outline.ts";
 import { type Content, contentOf, outlineIn } from "./request-content.ts";
 
-/** The history keeps this much of a body, for each of its many attempts. */
+/** The largest body that is copied into the history, where every attempt repeats it. */
 const SHOWN_BYTES_MAX = 8 * 1024;
-/** The bulk of a large body is searched in such pieces. They overlap, so that no value is missed at a border. */
+/** The chunk size for searching a large body. Chunks overlap, so that no value is missed at a boundary. */
 const PIECE = { bytes: 128 * 1024, overlap: 4 * 1024 };
 
 /** A part of a multipart form: its name, and the name of its file or its value. */
@@ -22,7 +22,7 @@ export function pairsOf(rawHeaders: readonly string[]): Pairs {
   return rawHeaders.flatMap((name, index) => (index % 2 === 0 ? [[name, rawHeaders[index + 1] ?? ""] as const] : []));
 }
 
-/** Only the framing may differ: a body always has its length. */
+/** Builds a request with exactly these bytes, except that a body is always sent with a Content-Length. */
 export function exactRequest(method: string, path: string, given: Pairs, body: Uint8Array): HttpRequest {
   const { headers, raw } = framed(method, given, body.length);
   const exact = { headers: raw, body };
@@ -31,12 +31,12 @@ export function exactRequest(method: string, path: string, given: Pairs, body: U
   return { method, path, headers, body: isShown ? bytes.toString() : `(${bytes.length} bytes)`, exact };
 }
 
-/** Decompressed, and without the bulk of a large one. */
+/** The decompressed body as text. A large body is shortened. */
 export function bodyTextOf(request: HttpRequest): string {
   return outlineIn(request).text.toString();
 }
 
-/** Its text, and then the rest of a large body that is text too. Other work goes on between two of them. */
+/** Yields the body's text in chunks, skips binary data, and lets the event loop run between chunks. */
 export async function* allTextsOf(request: HttpRequest): AsyncIterable<string> {
   yield bodyTextOf(request);
   for (const cut of outlineIn(request).cuts)
@@ -48,12 +48,12 @@ export async function* allTextsOf(request: HttpRequest): AsyncIterable<string> {
     }
 }
 
-/** Decompressed. */
+/** The full body, decompressed. */
 export function wholeBodyOf(request: HttpRequest, encoding: BufferEncoding = "utf8"): string {
   return request.exact ? contentOf(request).bytes.toString(encoding) : request.body;
 }
 
-/** Those of its query and its body, by their JSON pointers. */
+/** The fields of a request's query and body, by JSON pointer. */
 export function fieldsOf(request: HttpRequest): ReadonlyMap<string, string> {
   const fields = knownFields.get(request) ?? fieldsIn(request);
   knownFields.set(request, fields);
@@ -71,8 +71,8 @@ function fieldsIn(request: HttpRequest): ReadonlyMap<string, string> {
 }
 
 /**
- * `parts.body` takes the place of `bodyTextOf`, and is compressed as the recorded body was. A body that cannot be read
- * stays as it is.
+ * Copies a request with some parts replaced.
+ * `parts.body` is an edited `bodyTextOf`, and is compressed as the original was. An unreadable body stays unchanged.
  */
 export function changed(
   request: HttpRequest,
@@ -96,7 +96,7 @@ export function headersOf({ exact }: HttpRequest): Pairs {
   return pairsOf(exact?.headers ?? []);
 }
 
-/** With another text wherever this one is a whole value. */
+/** Copies a request with `from` replaced by `to`, wherever it is a whole value in the path, headers, or body. */
 export function withReplaced(request: HttpRequest, from: string, to: string): HttpRequest {
   const patternOf = (value: string) => new RegExp(`(?<![\\w.-])${value.replace(/\W/g, "\\$&")}(?![\\w.-])`, "g");
   const inForm = (value: string): string => String(new URLSearchParams({ "": value })).slice(1);
@@ -119,8 +119,8 @@ export function withReplaced(request: HttpRequest, from: string, to: string): Ht
 }
 
 /**
- * Its body is put together when it is sent, and is not kept. So many copies of an upload take the memory of one.
- * `same` has the same body.
+ * Builds a request whose large body is assembled only for sending, so that copies of an upload share their memory.
+ * `same` is an existing request with an identical body.
  */
 function sharingBulk(
   method: string,
@@ -154,7 +154,7 @@ function framed(method: string, given: Pairs, bytes: number) {
   return { headers, raw: [...pairs.flat(), ...length] };
 }
 
-/** Compressed data and media have zeros. A piece may end inside a character, so it need not be valid UTF-8. */
+/** Tells text from binary data by the absence of zero bytes. A UTF-8 check would fail on a chunk that ends inside a character. */
 function isText(bytes: Buffer): boolean {
   return !bytes.includes(0);
 }

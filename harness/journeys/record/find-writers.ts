@@ -1,6 +1,6 @@
 /**
- * Finds the requests of a recording that write or call, by a clean play of each that may have. It goes backwards: a
- * change that a request does not make again is the late work of an earlier one.
+ * Finds the recorded requests that write data or call a dependency, by replaying each candidate.
+ * The search runs backwards: a change that a request does not reproduce is the background work of an earlier request.
  */
 
 import type { TrialTools } from "../../runner/trials/trial.ts";
@@ -11,7 +11,7 @@ import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { PAUSES_MS } from "./record-test.ts";
 
-/** A clean play waits this much longer than the recording took, but not for ever. */
+/** A replay waits `more` longer for background work than the recording did, up to `most` in total. */
 const LATE_MS = { more: 600, most: 30_000 };
 
 /** Requests that follow each other in a recording. */
@@ -20,21 +20,21 @@ export type Stretch = readonly JourneyRequest[];
 export interface Writer {
   readonly request: JourneyRequest;
   readonly plays: CleanPlays;
-  /** Why its clean play does not equal the recording. */
+  /** Why replaying the request does not reproduce its recording. */
   readonly problem?: string;
-  /** No clean play of it had a success. */
+  /** Whether every replay of the request was rejected. */
   readonly isRefused?: boolean;
 }
 
 /**
- * Cuts a recording before each request that had written when it responded. A change is the work of its own stretch, so the
- * stretches can be played in any order. Each request of a suite has its own rows, and so its own stretch.
+ * Splits a recording before each request that wrote before responding. Each part causes its own changes, so the
+ * parts can be replayed in any order. A request from an in-process suite has its own rows, and forms its own part.
  */
 export function stretchesOf(target: RestorableTarget, all: readonly JourneyRequest[]): readonly Stretch[] {
   const stretches: JourneyRequest[][] = [];
   for (const one of all) {
     const { before, responded, settled, changes, way } = one;
-    // The service's own queue is not compared.
+    // Check for an enqueued job separately, because comparisons ignore the service's own queue.
     const hasAddedJob = () =>
       way !== "" && changedRows(before, settled).some((row) => row.table.isOwnQueue && !row.before);
     const hasWritten = changes.length > 0 && (!target.isEqual(target.changes(before, responded), []) || hasAddedJob());
@@ -48,8 +48,8 @@ export function stretchesOf(target: RestorableTarget, all: readonly JourneyReque
 }
 
 /**
- * In the order of the journey. Of the requests that take one way, the first stands for all. The search goes back beyond
- * the `stretch` only while a change has no cause.
+ * Returns the writing requests in recorded order. Of several with the same code path, the first represents all.
+ * Requests before `stretch` are searched only while a change is unexplained.
  */
 export async function findWriters(
   tools: TrialTools,
@@ -59,7 +59,7 @@ export async function findWriters(
   stretch: Stretch = requests,
 ): Promise<readonly Writer[]> {
   const writers: Writer[] = [];
-  /** The last change that no request has made again so far, and the requests during which such changes came. */
+  /** The latest change that no replay has reproduced yet, and the requests during which such changes appeared. */
   let open: { readonly end: Checkpoint; readonly suspects: Writer[] } | undefined;
   for (const [index, request] of [...requests.entries()].reverse()) {
     if (!open && !stretch.includes(request)) continue;

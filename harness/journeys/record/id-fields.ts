@@ -1,8 +1,8 @@
-/** The fields of a recorded response that name a row which its request has made, whatever they are called. */
+/** Finds the response fields that hold the primary key of a row that the request created, whatever their names. */
 import { bodyFields } from "../../model/client/request-fields.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 
-/** A shorter value also equals the key of a row by chance. */
+/** A shorter value could equal a primary key by chance. */
 const ID_CHARACTERS_MIN = 12;
 
 export function idFieldsOf(body: string, before: Checkpoint, after: Checkpoint): readonly string[] {

@@ -6,13 +6,13 @@ import type { RecordedTest } from "./record-test.ts";
 
 export interface IdleService {
   readonly start: Checkpoint;
-  /** The sites that change without a request. */
+  /** The tables and columns that change without a request. */
   readonly restless: readonly string[];
-  /** What the service sends by itself, as a trace shows it. */
+  /** The statements that the idle service sends, in the form that traces use. */
   readonly statements: readonly string[];
 }
 
-/** `init --run` has recorded the only journey, and the run goes on in the same processes. */
+/** The recording and the running service that `init --run` hands to its run, so that the test is not recorded twice. */
 export interface FirstRecording extends IdleService {
   readonly target: RestorableTarget;
   readonly recorded: RecordedTest;

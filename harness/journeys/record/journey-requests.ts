@@ -1,4 +1,4 @@
-/** The requests of a recording, each with a name that it has in every run. */
+/** Gives each recorded request a name that is stable across runs, and collects what the request changed. */
 
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { Contract } from "../../model/target/contract.ts";
@@ -14,20 +14,23 @@ import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
 import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
 
-/** No response equals it, so a clean play of such a request is read as any client would. */
+/** Replaces a response that was not recorded. Replays are then classified against a plain 200. */
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
 
 export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
-  /** Its route in earlier releases, which a snapshot may still have. It may hold a token of letters, so never show it. */
+  /**
+   * The route's name in earlier releases, which a saved snapshot may still use.
+   * Never print it, because it may contain a secret token.
+   */
   readonly formerRoute: string;
-  /** The same without that token. */
+  /** The route's name in earlier releases with secret tokens masked, which is safe to print. */
   readonly formerName: string;
   readonly answer: RouteAnswer | undefined;
   /** The checkpoint before the next request. */
   readonly after: Checkpoint;
-  /** From `before` to `settled`. */
+  /** What the request and its background work changed in the stores. */
   readonly changes: readonly StateChange[];
-  /** Equal for requests that take the same way through the same route. */
+  /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
 }
 

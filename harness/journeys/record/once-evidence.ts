@@ -1,6 +1,6 @@
 /**
- * Does a request promise to take effect once? Its contract says so, or else the names of its route, headers, and fields
- * suggest it. A route is tested in both cases, and `routes` in the target file corrects a wrong guess.
+ * Decides whether a request is meant to be idempotent, from the contract or from the names of its route,
+ * headers, and fields. The route is tested either way, and `routes` in the target file corrects a wrong guess.
  */
 
 import { fieldIn } from "../../core/field.ts";
@@ -18,7 +18,7 @@ const KEY_FIELD = /(^|_)(request|operation|op|mutation|message|submission|comman
 const OBJECT_FIELD = /(^|_)(message|submission|local|temp|client(_(?!request|mutation|op)[a-z]+)?)_(id|uuid)$/;
 const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery$/;
 const SIGNATURE = /signature|hmac|-sig$/;
-/** Elsewhere a signature in a field may be that of a link or a login. */
+/** Matches webhook routes. On other routes, a signature field may belong to a signed link or a login. */
 const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
 const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|worker|relay|poll|sync|process)s?($|_)/;
 
@@ -27,12 +27,12 @@ export interface OnceEvidence {
   readonly key: string | undefined;
   /** The key is in a field such as `message_id`, which may also be the id of an object. */
   readonly mayNameObject?: boolean;
-  /** A changed copy would be refused. */
+  /** Whether the request has a signature, so that the service would reject a modified copy. */
   readonly isSigned: boolean;
   readonly isScheduled: boolean;
 }
 
-/** The key where a contract has it, unless that is the path. */
+/** Reads the idempotency key from the header or body field that the contract names. A key in the path is not read. */
 export function keyAt(request: HttpRequest, { placement }: Contract["key"]): string | undefined {
   if ("header" in placement) return request.headers[placement.header.toLowerCase()]?.replaceAll('"', "") || undefined;
   if (!("body" in placement)) return undefined;
@@ -41,7 +41,7 @@ export function keyAt(request: HttpRequest, { placement }: Contract["key"]): str
   );
 }
 
-/** The place that a contract names for its key needs no guess. */
+/** Finds a request's idempotency key: where the contract puts it, or else by the names of headers and fields. */
 export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: Contract): OnceEvidence {
   const guessed = guessedEvidence(exchanged, route);
   const key = contract && keyAt(exchanged.request, contract.key);
@@ -62,7 +62,7 @@ function guessedEvidence({ request, outcome, before, settled }: Exchanged, route
     Object.entries(request.headers)
       .find(([one]) => name.test(one))?.[1]
       .replaceAll('"', "");
-  // A value that the stores have already names an object, and not this request.
+  // A value that was stored before the request is the id of an existing object, and not an idempotency key.
   const field = (name: RegExp) =>
     fields.find(([one, value]) => name.test(one) && value && !holds(before, JSON.stringify(value)))?.[1];
   const ifStored = (value: string | undefined) => (value && holds(settled, value) ? value : undefined);

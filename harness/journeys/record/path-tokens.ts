@@ -1,4 +1,4 @@
-/** Finds the secrets in the paths of one recording. Its earlier messages and its stores show more than a path alone. */
+/** Finds secrets in URL paths, with the help of the recording's earlier requests, responses, and stored rows. */
 import { unescape as percentDecoded } from "node:querystring";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { hasText } from "../../model/run/row-search.ts";
@@ -9,16 +9,16 @@ import { keepShortSecret, keepToken } from "../../model/target/secrets.ts";
 import { SHORT_NUMBER, UNIQUE_DIGITS_MIN } from "../../model/target/short-secrets.ts";
 import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 
-/** A password such as `admin` may also be a word of a route. */
+/** A plain word is not hidden, because a password such as `admin` may also be a path segment. */
 const WORD = /^[a-z-]{1,15}$/;
-/** A shorter cell may be equal to a word of a route by chance. */
+/** A shorter stored token could equal a path segment by chance. */
 const STORED_CHARACTERS_MIN = 8;
 
 export class PathTokens {
   readonly #known: Set<string>;
   readonly #short = new Set<string>();
 
-  /** `secrets`: those of the target file and its environment. */
+  /** `secrets` are the secret values from the target file and its environment variables. */
   constructor(secrets: readonly string[]) {
     this.#known = new Set(secrets.filter((one) => !WORD.test(one)));
   }
@@ -32,7 +32,7 @@ export class PathTokens {
     for (const pointer of fields.keys()) if (isTokenField(pointer)) this.#known.add(fieldText(fields, pointer) ?? "");
   }
 
-  /** Returns the secret parts of the path. No output has them from now on. */
+  /** Returns the secret segments of the path, and registers them for redaction in all later output. */
   hideIn(path: string, state: Checkpoint): readonly string[] {
     const parts = path.replace(/\?.*/s, "").split("/");
     const byForm = secretsInPath(path).map(({ value }) => value);
@@ -49,7 +49,7 @@ export class PathTokens {
   }
 }
 
-/** The test has read it from a mail or from a store. */
+/** Whether the value is stored in a token column. The test may have read such a token from an email or the database. */
 function isStoredToken(value: string, state: Checkpoint): boolean {
   if (value.length < STORED_CHARACTERS_MIN) return false;
   return [...tablesIn(state).values()].some(({ rows }) => {

@@ -38,35 +38,38 @@ import { tellingCount } from "./request-count.ts";
 import { seenQueues, type Work } from "./seen-jobs.ts";
 
 const HANGS_AFTER_MS = 60_000;
-/** Limit for a test that sends requests without end, in times of the limit for a silence. */
+/** The total time limit of a test that never stops sending, as a multiple of its idle timeout. */
 const ENDLESS_TIMES = 10;
 const OUTPUT_LINES = 25;
 const NOW_MS = 600_000;
-/** The silence after a write that ends its late work. `none` is for a test that counts on a job not having run yet. */
+/**
+ * How long the service must be idle after a write before the test continues.
+ * `none` is for a test that expects a job to be still pending.
+ */
 export const PAUSES_MS = { none: 0, short: 200, long: 2_500 };
-/** Nothing follows the last request, so its work gets longer. */
+/** The wait after the last request is this many times longer, because no later checkpoint would catch its background work. */
 const END_TIMES = 3;
 
 export type Pauses = keyof typeof PAUSES_MS;
 
 export interface Exchanged {
   readonly request: HttpRequest;
-  /** The parts of its path that are secrets. */
+  /** The segments of the request's path that are secrets. */
   readonly pathTokens: readonly string[];
-  /** Null: a stream, or a response that came too late. */
+  /** The response. Null for a stream, or after a timeout. */
   readonly outcome: Outcome | null;
   readonly tookMs: number;
   readonly before: Checkpoint;
   readonly responded: Checkpoint;
-  /** After the work that followed the response. */
+  /** The checkpoint after the request's background work has finished. */
   readonly settled: Checkpoint;
-  /** The writes and calls that the gate has observed. */
+  /** The request's writing statements and calls, joined into a fingerprint of its code path. */
   readonly way: string;
-  /** The tables that it has read. */
+  /** The tables that the request has read. */
   readonly reads: readonly string[];
-  /** Those that it or its work has called. */
+  /** The dependencies that the request or its background work has called. */
   readonly dependencies: readonly string[];
-  /** The places that the gate has observed its job write. */
+  /** The tables and dependency routes that the request's background job wrote to. */
   readonly ofJobs?: readonly string[];
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
   readonly inSuite?: { readonly route: string; readonly formerRoute: string; readonly sequence: number };
@@ -81,7 +84,7 @@ export interface RecordedTest {
 
 /** The test has failed, hangs, or has sent nothing. No verdict is possible. */
 export class TestFailure extends Failure {
-  /** A pause of the recorder may be the cause. */
+  /** Whether the recorder's pauses between requests may have made the test fail. */
   mayNeedHaste = false;
 }
 
@@ -162,9 +165,9 @@ function testRequestOf({ request: { method }, outcome, before }: Exchanged): Tes
   return { method, status, atMs: before.atMs - Date.now() + performance.now() };
 }
 
-/** A test may print a secret before it sends it. */
+/** Redacts the test's log once more, because a test may print a secret before a request reveals that it is one. */
 export async function redactAgain(log: string, secrets: readonly string[]): Promise<void> {
-  // A log that could not be written has no secret.
+  // A missing log needs no redaction.
   const text = await readFile(log, "utf8").catch(() => "");
   const clean = redacted(text, secrets);
   if (clean !== text) await writeFile(log, clean);
@@ -178,7 +181,7 @@ export function withCheckpoints(
   calls: readonly SeenCall[],
 ): Around {
   const { gate } = target;
-  /** A route that had no late work gets no pause the next time. */
+  /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
   const prompt = new Set<string>();
   const wayNow = () =>
     [...new Set(gate.observed.flatMap(({ at }) => (at.kind === "read" || at.isLate ? [] : at.statement?.name)))]
@@ -189,7 +192,7 @@ export function withCheckpoints(
     for await (const body of allTextsOf(request)) {
       keepSecretsOf({ ...message, body });
       const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
-      // The present time, as in the stamp of an event, is also that of each new row.
+      // Protect the request's timestamps from shifting, except those near the present, which every new row has too.
       for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
     }
     await target.untilUp();
@@ -198,7 +201,7 @@ export function withCheckpoints(
     tokens.learnFrom(message);
     gate.reset();
     const [from, earlierCalls] = [performance.now(), calls.length];
-    // The log of the service waits until the secrets of the response are known.
+    // Hold back the service's log output until the secrets in the response are known and can be redacted.
     const outcome = await asLogin(async () => {
       const got = await gate.asking(send);
       if (got !== null) keepSecretsOfOutcome(got, request.path);
@@ -211,7 +214,7 @@ export function withCheckpoints(
     const way = wayNow();
     const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
     const route = `${request.method} ${withoutIds(request.path)} ${way}`;
-    // The method only says where a pause is worth its time. Work that follows a GET is found without one.
+    // To save time, do not pause after a GET that wrote nothing. Later replays still find any background work of it.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
     if (mayWork) {
       const quietMs = prompt.has(route) ? QUIET_MS : pauseMs;

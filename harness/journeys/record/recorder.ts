@@ -18,20 +18,23 @@ import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { exactRequest, pairsOf } from "./exact-request.ts";
 import { RecordingLimits } from "./recording-limits.ts";
 
-/** They belong to one connection (RFC 9110 section 7.6.1). */
+/** Headers that apply to a single connection, and that a proxy must not forward (RFC 9110 section 7.6.1). */
 const HOP_BY_HOP = /^(connection|keep-alive|transfer-encoding|expect|upgrade|http2-settings|te|proxy-.*)$/i;
-/** A long poll would keep all other requests waiting. */
+/** The next request may start after this time, so that a long-polling request does not block all others. */
 const TURN_MS = 20_000;
 const THIS_MACHINE = /^(localhost|[\w.-]+\.localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
-/** A cached or a compressed response would not show its values. */
+/** Request headers that allow a cached or compressed response, in which ids and tokens could not be read. */
 const HIDES_VALUES = /^(accept-encoding|if-none-match|if-modified-since)$/i;
 
-/** For `linking`, requests do not take turns, and responses are plain. A person's browser may be the client. */
+/**
+ * `linking` records traffic, perhaps from a browser, to trace ids between requests.
+ * Requests then run concurrently, with uncompressed responses.
+ */
 type Purpose = "checkpoints" | "linking";
-/** Gets the whole response, with its raw headers. A large one has an empty body here. */
+/** Receives each response with its raw headers. The body is empty if it was too large to buffer. */
 type OnResponse = (status: number, headers: readonly string[], body: Buffer) => void;
 
-/** Calls `send` between its checkpoints. Null from `send`: the response is a stream, or has not come in time. */
+/** Wraps the forwarding of one request, for example in checkpoints. `send` resolves to null for a stream or a timeout. */
 export type Around = (
   request: HttpRequest,
   send: (onResponse?: OnResponse) => Promise<Outcome | null>,
@@ -41,7 +44,7 @@ export class Recorder implements AsyncDisposable {
   /** When a request last came or ended, by `performance.now()`. */
   activeAt = performance.now();
   hasUpgrades = false;
-  /** After its refusal, each request gets a 413. */
+  /** The size limits of the recording. Once one is exceeded, every request gets a 413. */
   readonly limits = new RecordingLimits();
   readonly #server: Server;
   readonly #service: URL;
@@ -57,7 +60,7 @@ export class Recorder implements AsyncDisposable {
     this.#server = createServer({ keepAliveTimeout: 0 }, (incoming, response) => void this.#take(incoming, response));
   }
 
-  /** `port`: 0 for any. */
+  /** Starts the recording proxy. Port 0 chooses a free port. */
   static async open(service: URL, port: number, around: Around, purpose: Purpose = "checkpoints"): Promise<Recorder> {
     const recorder = new Recorder(service, around, purpose);
     await once(recorder.#server.listen(port, "127.0.0.1"), "listening").catch((error: unknown) => {
@@ -85,12 +88,12 @@ export class Recorder implements AsyncDisposable {
 
   async #take(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "GET", url = "/", rawHeaders } = incoming;
-    // A client that takes this for its HTTP proxy also sends what is meant for other hosts.
+    // Reject requests for other hosts, which arrive if a client uses the recorder as its general HTTP proxy.
     if (this.#isLinking && !(url.startsWith("/") && THIS_MACHINE.test(incoming.headers.host ?? "localhost")))
       return void response.writeHead(421).end(`this proxy serves only the service, at ${this.url.origin}\n`);
     this.activeAt = performance.now();
     if (/websocket/i.test(incoming.headers.upgrade ?? "")) return this.#tunnel(incoming);
-    // A client that has left needs no response.
+    // Reading fails if the client has disconnected, and then no response is needed.
     const body = await this.#bodyOf(incoming).catch(() => null);
     if (body === null) return;
     if (body === "refused")
@@ -111,7 +114,7 @@ export class Recorder implements AsyncDisposable {
     this.#line = turn.then(() =>
       this.#around(request, (onResponse) => this.#forward(request, response, recorded, onResponse)),
     );
-    // `drained` has the error.
+    // On an error, only close the connection. `drained()` rethrows the error.
     await this.#line.then(release, () => response.destroy());
     this.activeAt = performance.now();
   }
@@ -133,7 +136,10 @@ export class Recorder implements AsyncDisposable {
     return length > 0 ? whole : Buffer.concat(chunks);
   }
 
-  /** The test gets its response after the checkpoint, so that its own next writes are not in it. */
+  /**
+   * Forwards a request.
+   * The response is held until the checkpoint is taken, so that the test's next writes stay out of the checkpoint.
+   */
   #forward(
     { method, path, exact }: HttpRequest,
     response: ServerResponse,
@@ -176,20 +182,20 @@ export class Recorder implements AsyncDisposable {
     });
   }
 
-  /** Its messages are not recorded. */
+  /** Passes a WebSocket connection through without recording its messages. */
   #tunnel({ socket, method, url, rawHeaders }: IncomingMessage): void {
     const service = connect(Number(this.#service.port), this.#service.hostname);
     const lines = pairsOf(rawHeaders).map((pair) => pair.join(": "));
     this.hasUpgrades = true;
     this.#tunnels.add(service);
-    // An `upgrade` listener would also get the plain requests that only offer HTTP/2.
+    // Take over the socket by hand, because an `upgrade` listener would also capture plain requests that offer HTTP/2.
     socket.removeAllListeners("data");
     service.write([`${method} ${url} HTTP/1.1`, ...lines, "", ""].join("\r\n"));
     pipeline(socket, service, socket, () => undefined);
   }
 }
 
-/** Resolves to what the client has not got: all of a small body, and the last chunk of a large one. */
+/** Streams a large response to the client, and returns the unsent rest: the last chunk, or all of a small body. */
 async function passLargeBody(
   answer: IncomingMessage,
   reader: ResponseReader,
@@ -204,7 +210,7 @@ async function passLargeBody(
   return Buffer.concat(held);
 }
 
-/** Also resolves if the client has left. */
+/** Writes bytes with backpressure. Also resolves if the client disconnects. */
 function written(response: ServerResponse, bytes: Buffer): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

@@ -6,16 +6,16 @@ import { withoutIds } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 
 const MIB = 1024 ** 2;
-/** A burst has several copies on their way at once. */
+/** The limit for one body. A race sends several copies at once, which multiplies the memory. */
 export const BODY_BYTES_MAX = 128 * MIB;
 export const ALL_BODIES_BYTES_MAX = 1024 * MIB;
-/** Each takes three checkpoints, so these take several minutes. */
+/** Each request needs three checkpoints, so recording this many takes several minutes. */
 export const REQUESTS_MAX = 10_000;
-/** Above it, Node.js is about to end the process. */
+/** Above this share of the heap limit, Node.js is about to run out of memory. */
 const HEAP_SHARE_MAX = 0.85;
 
 export class RecordingLimits {
-  /** Why the recording has ended, with the fix. It follows the name of the test in a sentence. */
+  /** Which limit was exceeded, and the fix. The error message puts the test's name before this text. */
   refusal: string | undefined;
   requests = 0;
   #bytes = 0;
@@ -31,7 +31,7 @@ export class RecordingLimits {
     return this.refusal === undefined;
   }
 
-  /** `bytes`: the size of the body, as far as it is known. `more`: what has not been counted of that. */
+  /** Whether a body fits the limits. `bytes` is its size so far, and `more` is the part that is not yet in the total. */
   admitsBody(method: string, url: string, bytes: number, more: number): boolean {
     this.#bytes += more;
     if (bytes > BODY_BYTES_MAX)

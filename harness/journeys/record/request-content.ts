@@ -1,22 +1,25 @@
-/** The body of a recorded request as the service reads it, which is after its Content-Encoding. */
+/** Decompresses the body of a recorded request according to its Content-Encoding. */
 import { decoded, encodedLike, unknownEncodingIn } from "../../burst/content-encoding.ts";
 import { parseJson } from "../../core/json.ts";
 import { excerpt, type HttpRequest } from "../../model/target/operation.ts";
 import { type Outline, outlineOf } from "./body-outline.ts";
 
-/** A few kilobytes can hold gigabytes, and each changed copy of a request has its own content. */
+/** Limits the decompressed size. A few kilobytes can expand to gigabytes, and each edited request holds its own copy. */
 const CONTENT_MIB_MAX = 16;
-/** Some clients name a charset in this header. */
+/** Content-Encoding values that mean no compression. Some clients wrongly put a charset there. */
 const NO_COMPRESSION = /^(utf-?8|(us-)?ascii|iso-8859-1|none|binary)$/i;
 
 type Request = Pick<HttpRequest, "headers" | "body" | "exact">;
 
 export interface Content {
-  /** Those that were sent, if it has a problem. */
+  /** The decompressed body, or the original bytes if decompression failed. */
   readonly bytes: Buffer;
-  /** Why it cannot be read, such as "is not valid gzip". */
+  /** Why the body cannot be read, such as "is not valid gzip". */
   readonly problem?: string;
-  /** Only for a compressed body: what to send for this content. The recorded content gives the recorded bytes. */
+  /**
+   * Compresses an edited body as the original was.
+   * Unchanged content gives the recorded bytes. Absent for an uncompressed body.
+   */
   readonly compress?: (content: Uint8Array) => Uint8Array;
 }
 
@@ -32,7 +35,7 @@ export function contentOf({ headers, body, exact }: Request): Content {
   return content;
 }
 
-/** Of its content. `known`: the request was made from this one. */
+/** The cached, shortened form of a request's body. Pass `known` if the request was built from that form. */
 export function outlineIn(request: Request, known?: Outline): Outline {
   const owner = request.exact ?? request;
   const outline = known ?? outlines.get(owner) ?? outlineOf(contentOf(request).bytes, request.headers["content-type"]);
@@ -47,7 +50,7 @@ export function contentIn(sent: Buffer, header = ""): Content {
   if (bytes === sent) return { bytes };
   if (typeof bytes !== "string")
     return { bytes, compress: (content) => (bytes.equals(content) ? sent : encodedLike(content, header, sent)) };
-  // The header is wrong, and the service has ignored it.
+  // The body is plain JSON, so the Content-Encoding header is wrong and the service has ignored it.
   if (parseJson(sent.toString()) !== undefined) return { bytes: sent };
   const problems = {
     unknown: `has the Content-Encoding ${excerpt(unknown ?? "")}, which Node.js ${process.versions.node} cannot decompress`,
@@ -69,7 +72,7 @@ export function unreadBodies(all: readonly { readonly route: string; readonly re
   return [...new Set(sentences)];
 }
 
-/** Without a copy. */
+/** Wraps the bytes in a Buffer without copying them. */
 function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
 }

@@ -1,9 +1,9 @@
-/** Shows that a long test goes on. */
+/** Reports progress while a long test is being recorded. */
 import { counted } from "../../core/counted.ts";
 
 const EVERY_MS = 2_000;
 
-/** Until its disposal, `tell` gets a text such as "340 requests so far" whenever the count has changed. */
+/** Calls `tell` with a text such as "340 requests so far" whenever the count has changed, until the result is disposed. */
 export function tellingCount(countOf: () => number, tell?: (count: string) => void): Disposable {
   let told = 0;
   const timer = setInterval(() => {

@@ -1,4 +1,7 @@
-/** Finds what a service writes for any request, such as a request log or a count of calls. No name decides that. */
+/**
+ * Finds what a service writes for every request,
+ * such as a request log or a call counter, by experiment and not by table names.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
@@ -9,13 +12,16 @@ import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { changed } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
-/** So many routes must write it. A table of the business has fewer writers. */
+/** How many routes must write a table before it may be a request log. A business table has fewer writers. */
 const WRITERS = { least: 4, share: 2 / 3 };
 const PROBES_MAX = 8;
-/** Such a write often follows the response. */
+/** How long to wait for a log entry, which is often written after the response. */
 const LATE_MS = 40;
 
-/** Resolves to what a request to no route writes, and to what most routes write even when they refuse a repeat. */
+/**
+ * Returns the tables and columns that are written even for an unknown path,
+ * or by most routes even when they reject a duplicate.
+ */
 export async function requestRecordsIn(
   tools: TrialTools,
   target: RestorableTarget,
@@ -31,7 +37,7 @@ export async function requestRecordsIn(
       );
       const [response] = await play.send([request.name], 0);
       await target.settle(LATE_MS);
-      // The checkpoint may hold a job that was due.
+      // Skip the result if a pending job from the checkpoint ran, because its writes do not belong to the request.
       if (response?.reading === "refusal" && target.gate.job.worker === undefined)
         sites.push(...sitesOf(await play.look()));
     }
@@ -40,12 +46,12 @@ export async function requestRecordsIn(
   const written = writers.flatMap(({ changes }) => sitesOf(changes));
   const common = atLeast(Math.max(WRITERS.least, WRITERS.share * writers.length), written);
   const suspects = writers.filter(({ changes }) => sitesOf(changes).some((site) => common.includes(site)));
-  // A request without credentials may get a new session.
+  // Probe both with and without credentials, because an anonymous request may create a session.
   const astray = firstOfEach(writers, ({ request }) => Object.keys(request.headers).some(isSecretHeader)).map(
     toNoRoute,
   );
   const ofNoRoute = await ofRefusals(astray, "before");
-  // One route that writes before it refuses has a defect.
+  // Require two routes, because a single route that writes before rejecting may have a bug.
   const ofRepeats = atLeast(2, await ofRefusals(suspects, "settled"));
   return [
     ...new Set([
@@ -67,7 +73,7 @@ function toNoRoute(one: JourneyRequest): JourneyRequest {
   return { ...one, request: changed(one.request, { path: one.request.path.replace(/\/?(\?|$)/, "/no/such/route$1") }) };
 }
 
-/** New rows, and numbers that grow by one. */
+/** The writes that look like logging: tables with a new row, and columns that grew by one. */
 function sitesOf(changes: readonly StateChange[]): readonly string[] {
   const writes = differencesBetween(changes, [], {}).filter((one) =>
     one.side === "other" ? Number(one.actual) - Number(one.expected) === 1 : one.change.kind === "insert",

@@ -1,4 +1,4 @@
-/** What the judge must know about a recorded request, beside its trials. */
+/** Collects the facts about a recorded request that are needed to judge its trials. */
 
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
@@ -19,7 +19,7 @@ import { storedEvidence } from "./stored-evidence.ts";
 
 const FORM_TOKEN = /(token|nonce|form_?key)\]?$/i;
 
-/** What holds for all routes of a journey. */
+/** The evidence on which tables are logs, caches, or idempotency keys. All routes of a recorded test share it. */
 export type JourneyRoles = Required<Pick<RouteFacts, "evidence" | "ofEachRequest">>;
 
 export async function rolesIn(
@@ -76,7 +76,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
   };
 }
 
-/** An `init` that fails leaves a snapshot without lines. That must not count as a snapshot of an earlier release. */
+/** Whether the journey has a usable snapshot file. The empty file that a failed `init` leaves does not count. */
 function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
   return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
 }

@@ -14,8 +14,9 @@ export type IsIdWord = (word: string, before: string) => boolean;
 type Exchange = Pick<Exchanged, "before" | "settled">;
 
 /**
- * A word that only equals the key of some row may be a part of the route, as `billing` is beside a table of modules.
- * It is an id if the path names its table, if the request changes its row, or if one request has made only that row there.
+ * Decides whether a path segment that equals a primary key is an id, since a fixed segment such as `billing` can equal
+ * one too. The segment is an id if the path names its table, if the request changes its row, or if an earlier request
+ * inserted only that row there.
  */
 export function idWordsOf(exchange: Exchange, earlier: readonly Exchange[]): IsIdWord {
   const tablesWith = (word: string, state: Checkpoint): readonly string[] =>
@@ -32,12 +33,12 @@ export function idWordsOf(exchange: Exchange, earlier: readonly Exchange[]): IsI
     });
 }
 
-/** Earlier releases took each such word for an id. */
+/** The rule of earlier releases: every path segment that equals a primary key is an id. */
 export function formerIdWords(state: Checkpoint): IsIdWord {
   return (word) => [...tablesIn(state).values()].some(({ rows }) => rows.has(word));
 }
 
-/** Such as `POST /orders/:id/ship` or `POST /graphql createOrder`. `tokens`: the secret parts of its path. */
+/** Names a request's route, such as `POST /orders/:id/ship` or `POST /graphql createOrder`. `tokens` are secret path segments. */
 export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readonly string[] = []): string {
   const isId = (part: string, index: number, parts: readonly string[]): boolean => {
     if (tokens.includes(part)) return true;
@@ -55,7 +56,7 @@ export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readon
   return [request.method, path.join("/"), ...(operation ? [operation] : [])].join(" ");
 }
 
-/** `gift-cards` names `shop_giftcard`. */
+/** Whether a path segment refers to a table, as `gift-cards` does to `shop_giftcard`. */
 function namesTable(part: string, table: string): boolean {
   const stemOf = (name: string): string => name.toLowerCase().replace(/[\W_]|(ies|es|s|y|e)$/g, "");
   return stemOf(part).length > 2 && stemOf(table).endsWith(stemOf(part));

@@ -1,6 +1,6 @@
 /**
- * A job in a queue of the service is no effect if the run sees its work: a second job does harm only if it repeats that
- * work, and a missing job leaves it undone.
+ * Finds the job queues that need no comparison, because the results of their jobs are visible.
+ * A duplicate or missing job then shows as duplicate or missing work.
  */
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 
@@ -8,11 +8,11 @@ export interface Work {
   readonly before: Checkpoint;
   readonly responded: Checkpoint;
   readonly settled: Checkpoint;
-  /** The places that the gate has observed a job write. A quick job ends before the response. */
+  /** The tables that a job was observed to write. Checkpoints alone would miss a job that ends before the response. */
   readonly ofJobs: readonly string[];
 }
 
-/** The queues whose work was seen after each request that added to them. */
+/** The queues whose jobs had a visible result after every request that enqueued one. */
 export function seenQueues(requests: readonly Work[]): readonly string[] {
   const isSeen = new Map<string, boolean>();
   for (const { before, responded, settled, ofJobs } of requests) {
@@ -20,7 +20,7 @@ export function seenQueues(requests: readonly Work[]): readonly string[] {
     const queues = new Set(all.flatMap(({ table, place }) => (table.isOwnQueue ? place : [])));
     const late = [...changedRows(responded, settled), ...all.filter(({ place }) => ofJobs.includes(place))];
     const work = new Set(late.flatMap(({ table, place, after }) => (table.isOwnQueue || !after ? [] : place)));
-    // With two queues, one piece of work may be that of only one.
+    // Require at least as many written tables as queues, because one result may come from only one of the queues.
     for (const queue of queues) isSeen.set(queue, isSeen.get(queue) !== false && work.size >= queues.size);
   }
   return [...isSeen.keys()].filter((queue) => isSeen.get(queue));

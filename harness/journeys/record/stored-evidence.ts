@@ -1,4 +1,4 @@
-/** What the rows that a recording has written show about their tables and columns. */
+/** Infers from the recorded rows which tables store idempotency keys, and which numeric columns are ids or amounts. */
 
 import { createHash } from "node:crypto";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
@@ -12,7 +12,7 @@ import { WHOLE_TIME } from "../play/state/stored-times.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
-/** A shorter key is in other values by chance. */
+/** An idempotency key shorter than this could appear inside another value by chance. */
 const INSIDE_CHARACTERS_MIN = 8;
 const FIELDS_MAX = 3;
 const HASH = /^(\\x)?[\da-f]{32,1024}$/i;
@@ -45,13 +45,13 @@ function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyReques
     [key, ...hashes].some((one) =>
       one.length < INSIDE_CHARACTERS_MIN ? value.split(":").includes(one) : value.includes(one),
     );
-  // A copy of the whole request has its key too.
+  // Skip JSON columns, because a logged copy of the request contains the idempotency key too.
   return Object.entries(after).flatMap(([column, value]) =>
     value && !/^[[{]/.test(value) && has(value) ? column : [],
   );
 }
 
-/** One cell has each field of the response, with its name. */
+/** Whether one column of the row contains the whole response, with every field name and value. */
 function storesResponse({ after = {} }: ChangedRow, { response }: JourneyRequest): boolean {
   const fields = bodyFields(response.body.text, "");
   const texts = [...fields.keys()]
@@ -64,7 +64,10 @@ function storesResponse({ after = {} }: ChangedRow, { response }: JourneyRequest
   return texts.length > 0 && Object.values(after).some((value) => value && !isLargeCell(value) && holdsResponse(value));
 }
 
-/** It has only the key, times, hashes, and a number of its own as its id. A key of Redis may have any short mark. */
+/**
+ * Whether the row holds only the idempotency key, timestamps, hashes, and a numeric id.
+ * A Redis key may also have a short value.
+ */
 function isBare(row: ChangedRow, request: JourneyRequest): boolean {
   const { table, after = {} } = row;
   const own = keyColumnsOf(row, request);

@@ -3,12 +3,12 @@ import type { History } from "./history.ts";
 import type { InvariantId } from "./invariant.ts";
 import { isKeySituation } from "./key-checks.ts";
 
-/** The scenario checks the contract on the routes of a journey. */
+/** Whether the scenario checks the idempotency contract on the routes of a journey. */
 export function isKeyCheck(history: Pick<History, "run" | "scenario">): boolean {
   return history.run.checksContract === true && isKeySituation(situationOf(history));
 }
 
-/** A merge adds the number of the shard to the id of a scenario. */
+/** The scenario's id without the shard number that merging reports appends. */
 export function situationOf({ scenario }: Pick<History, "scenario">): string {
   return scenario.id.replace(/@.*/, "");
 }

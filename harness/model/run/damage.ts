@@ -1,6 +1,6 @@
 /** What a failed trial of a journey has damaged. It ranks failures, and never decides whether a trial fails. */
 
-/** The worst first. */
+/** The kinds of damage, worst first. */
 export const DAMAGES = [
   "wrong-amount",
   "undone-state",

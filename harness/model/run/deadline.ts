@@ -1,12 +1,12 @@
-/** A stored time that lies ahead. Equal plays give it the same moment, or the same distance from their start. */
+/** A stored timestamp in the future. Identical runs give it either the same absolute time or the same offset from their start. */
 
-/** All in seconds. */
+/** All fields are in seconds. */
 export interface Deadline {
-  /** Since 1970. */
+  /** The deadline as a Unix time. */
   readonly at: number;
-  /** After the start of its play. */
+  /** The deadline's offset from the start of the trial. */
   readonly ahead: number;
-  /** The clock explains a difference of this much, because the play took so long. */
+  /** The tolerance for comparisons, which covers the duration of the trial. */
   readonly slack: number;
 }
 
@@ -18,7 +18,7 @@ export function isSameDeadline(one: Deadline, other: Deadline): boolean {
   return gap <= Math.max(FINEST_SECONDS, one.slack + other.slack);
 }
 
-/** Undefined: the play has not moved the time. */
+/** Formats a deadline such as `<in 2 h>`. Undefined means that the trial did not change the timestamp. */
 export function deadlineInWords(deadline: Deadline | undefined): string {
   if (deadline === undefined) return "<unchanged>";
   const minutes = Math.round(deadline.ahead / 60);

@@ -1,6 +1,9 @@
 /** The special forms of a journey's faults. A service often handles each of them in code of its own. */
 
-/** `name` precedes a point in the name of a trial, so it must never change. `occasion` is for a headline. */
+/**
+ * `name` becomes part of trial names in files of known failures, so it must never change.
+ * `occasion` is used in report headlines.
+ */
 export const FAULT_FORMS = {
   deadlock: { name: "a deadlock at", occasion: "a deadlock" },
   throttle: { name: "a 429 for", occasion: "a provider's 429" },

@@ -2,10 +2,13 @@
 import type { StateChange } from "./state-changes.ts";
 import { baseNameOf } from "./writes.ts";
 
-/** A call with its place, or a statement with its tables. */
+/** A call with its dependency route, or a statement with its tables. */
 export type RequestStep = { readonly call: string } | { readonly tables: readonly string[] };
 
-/** The places that the request calls before it uses a table that it changes. Empty if no such statement is seen. */
+/**
+ * The dependency routes that a request calls before it touches any table that it changes.
+ * Empty if no such statement was observed.
+ */
 export function firstCallsIn(steps: readonly RequestStep[], changes: readonly StateChange[]): readonly string[] {
   const changed = changes.map(({ place }) => baseNameOf(place));
   const work = steps.findIndex((step) => "tables" in step && step.tables.some((table) => changed.includes(table)));

@@ -1,10 +1,10 @@
-/** A trial that `fuzz` has composed on a checkpoint. Its steps are those of other trials, with pauses and time between them. */
+/** A trial that `fuzz` has generated for a journey. Its steps are the usual ones, plus paused requests and simulated time. */
 import type { HandlerPoint, ObjectStep, TrialPlan } from "./trial-plan.ts";
 
 export type GeneratedStep = Extract<ObjectStep, { do: "deliver" | "fail" }> & {
-  /** Before the step, the stored times become so much older, so that leases expire. */
+  /** Before the step, stored timestamps are backdated by this much, so that leases expire. */
   readonly afterMs?: number;
-  /** Its request waits at this point until the last step has ended. Paused requests go on in their order. */
+  /** The request pauses here until the trial's last step has ended. Paused requests resume in order. */
   readonly pausesAt?: HandlerPoint;
   /** The calls that the paused request has yet to make. */
   readonly callsAhead?: readonly string[];

@@ -1,4 +1,4 @@
-/** The words for a point in a handler, and for a fault there. */
+/** Describes a step of a handler, or a fault at that step, for messages. */
 import { FAULT_FORMS } from "./fault-form.ts";
 import type { HandlerFault, HandlerPoint } from "./trial-plan.ts";
 

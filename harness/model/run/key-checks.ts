@@ -1,9 +1,9 @@
 /**
- * What a keyed route of a journey does in the situations that a contract describes. They are scenarios that operations
- * have too, and the same invariants judge them.
+ * The results of checking a route's idempotency key against a contract.
+ * The checks share their scenario ids and invariants with the hand-written `operations` of a target file.
  */
 
-/** By the id of the scenario: what a client sends, or what the promise is about. */
+/** A short label for each contract check, by scenario id. */
 export const KEY_SITUATIONS = {
   "retry-after-answer": "a retry",
   "duplicates-against-slow-handler": "a duplicate in flight",
@@ -38,13 +38,13 @@ export function situationInWords(scenario: string): string {
   return isKeySituation(scenario) ? KEY_SITUATIONS[scenario] : scenario;
 }
 
-/** `got`: what the client got, such as `409`. `notChecked`: why the route could not be put into the situation. */
+/** The result of a contract check: what the client `got`, such as `409`, or why the route was `notChecked`. */
 export type Seen = { readonly got: string } | { readonly notChecked: string };
 
 export type KeyCheck = Seen & { readonly scenario: KeySituation };
 
 export interface RouteKey {
   readonly checks: readonly KeyCheck[];
-  /** Why the route has none. */
+  /** Why the route got no contract checks. */
   readonly notChecked?: string;
 }

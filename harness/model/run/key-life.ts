@@ -3,11 +3,14 @@ import type { KeySituation, Seen } from "./key-checks.ts";
 
 export interface KeyLife {
   readonly checks?: Readonly<Partial<Record<KeySituation, Seen>>>;
-  /** A repeat ran again after `withinMs`, and not yet after `keptMs`. `isAsked`: that is soon, and no setting allows it. */
+  /**
+   * The key was still known after `keptMs`, and forgotten after `withinMs`.
+   * `isAsked`: that is early and no setting allows it, so the report asks.
+   */
   readonly forgotten?: { readonly keptMs: number; readonly withinMs: number; readonly isAsked: boolean };
-  /** This call was declined, and a retry made it under a new provider key. No setting says whether it may. */
+  /** A declined call that a retry sent again with a new idempotency key, while no setting says whether that is allowed. */
   readonly retriedDecline?: string;
-  /** A job gave up on this call, and a retry got a success without it. No setting says whether it may. */
+  /** A call that a job gave up on although the client's retry got a success, while no setting says whether that is allowed. */
   readonly deadJob?: string;
 }
 

@@ -3,7 +3,7 @@ import { olderMemberFacts } from "./older-files.ts";
 import type { RelatedTrial } from "./related.ts";
 import type { RouteFacts } from "./route-facts.ts";
 
-/** Ends the name of a copy of a request that differs only in its key. */
+/** The suffix for the name of a copied request that differs only in its idempotency key. */
 export const NEW_KEY = "with a new key";
 
 export type KeyUse =
@@ -13,7 +13,7 @@ export type KeyUse =
   | { readonly by: "object" }
   | { readonly by: "route"; readonly route: string };
 
-/** Undefined: the trial tries no other use of a key. */
+/** How the trial reuses an idempotency key for a different request. Undefined if it does not. */
 export function keyUseIn(
   { facts }: { readonly facts: Pick<RouteFacts, "route" | "requests"> },
   { kind, sent }: Pick<RelatedTrial, "kind" | "sent">,
@@ -29,12 +29,12 @@ export function keyUseIn(
   return { by: route.includes("/:id") ? "object" : "user" };
 }
 
-/** For a reader. The name of a made-up request names the request whose credentials it has. */
+/** Shortens generated request names for display: "as the user of POST /login" becomes "from another user". */
 export function plainRequests(words: string): string {
   return words.replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user");
 }
 
-/** The end of the name of a request that its user sends with another token, session, or API key. */
+/** The suffix for the name of a request that the same user sends with another token, session, or API key. */
 export const SECOND_CREDENTIAL = "with a second credential";
 
 export function hasSecondCredential({ sent }: Pick<RelatedTrial, "sent">): boolean {

@@ -1,7 +1,7 @@
-/** A cell may hold a file. Each play stores that file again, and must not keep another copy of it. */
+/** Deduplicates large column values in memory, such as an uploaded file that every trial stores again. */
 import type { Row } from "./store-state.ts";
 
-/** A longer cell is compared as it is, and is not searched. A pattern could overflow the stack there. */
+/** A longer value is compared but never searched, because a regular expression could overflow the stack on it. */
 export const CELL_CHARACTERS_MAX = 1024 * 1024;
 const REMEMBERED_MAX = 8;
 
@@ -14,10 +14,10 @@ export function hasLargeCell(row: Row): boolean {
 }
 
 export class LargeCells {
-  /** The last one comes first. */
+  /** The recently seen large values, newest first. */
   #recent: readonly string[] = [];
 
-  /** An equal text, which takes no memory of its own if it is large and has come before. */
+  /** Interns a large string: returns the earlier instance if an equal one was seen recently. */
   shared(text: string | null): string | null {
     if (text === null || !isLargeCell(text)) return text;
     const known = this.#recent.find((one) => one === text) ?? text;

@@ -5,21 +5,21 @@
 import type { Row } from "./store-state.ts";
 
 export type Rows = ReadonlyMap<string, Row>;
-/** Undefined: the row is deleted. */
+/** A change to one row. An undefined `row` deletes it. */
 export type RowEdit = readonly [id: string, row: Row | undefined];
 
 interface Edit {
   readonly row: Row | undefined;
-  /** Counts the ids in the order of their first edits. */
+  /** The position of this row among the edited rows, by the time of its first edit. */
   readonly order: number;
 }
 
 export type Leaf = ReadonlyMap<string, Edit>;
-/** By two digits of the hash of an id. An edit copies only its own branch and leaf. */
+/** A two-level trie of edits, indexed by the hash of the row id. An edit copies only its own branch and leaf. */
 type Tree = readonly (readonly (Leaf | undefined)[] | undefined)[];
 
 const WIDTH = 64;
-/** Up to this size, a copy is as cheap. */
+/** A table up to this size is copied whole, which is as cheap as sharing its rows. */
 const COPIED_ROWS_MAX = 300;
 const NO_ROWS: Rows = new Map();
 
@@ -45,7 +45,7 @@ class LayeredRows implements Rows {
     return this.get(id) !== undefined;
   }
 
-  /** In the order of the first version. New rows follow. */
+  /** Yields the original rows in their order, and then the inserted rows. */
   *entries(): MapIterator<[string, Row]> {
     const edits = new Map(editsOf(this));
     for (const [id, first] of this.first) {
@@ -96,17 +96,17 @@ export function differingIds(from: Rows = NO_ROWS, to: Rows = NO_ROWS): readonly
   return ids;
 }
 
-/** The version that all later ones share. */
+/** The original version of a table, which all edited versions share. */
 export function firstOf(rows: Rows): Rows {
   return rows instanceof LayeredRows ? rows.first : rows;
 }
 
-/** What differs from the first version. */
+/** The rows that differ from the table's original version. */
 export function editsOf(rows: Rows): readonly RowEdit[] {
   return editsBeside(rows, NO_ROWS);
 }
 
-/** The same edits in groups, which later versions share. */
+/** The table's edits, grouped into the trie leaves that later versions share. */
 export function leavesOf(rows: Rows): readonly Leaf[] {
   return treeOf(rows).flatMap((branch = []) => branch.filter((leaf) => leaf !== undefined));
 }

@@ -1,17 +1,20 @@
-/** What the schema, the values, and experiments show about the places of a journey. No name of a table or column decides here. */
+/**
+ * The evidence on what each table is for, from the schema, the stored values, and experiments.
+ * Names of tables and columns are not used.
+ */
 
 export interface RoleEvidence {
-  /** Their new rows hold the key of their request, or its hash. */
+  /** The tables whose new rows contain the request's idempotency key, or its hash. */
   readonly holdsKey: readonly string[];
-  /** Those of `holdsKey` that store the response, or nothing but the key, times, and hashes. */
+  /** The tables that store an idempotency key with its response, or with nothing but timestamps and hashes. */
   readonly keyRecords: readonly string[];
-  /** The service reads them without a request, as a queue of jobs is read. */
+  /** The tables that the service reads without a request, such as a job queue. */
   readonly polled: readonly string[];
-  /** A clean play writes them and leaves nothing there, as with a lock. */
+  /** The tables that a request writes but leaves unchanged in the end, such as a table of locks. */
   readonly transient: readonly string[];
-  /** A clean play without their rows fills them again, and is otherwise unchanged. */
+  /** The tables that a request refills after they are emptied, without any other change in its result. */
   readonly caches: readonly string[];
-  /** By `table.column`, for the numbers that the journey writes. */
+  /** What is known about each numeric column that the test writes, by `table.column`. */
   readonly numbers: Readonly<Record<string, NumberEvidence>>;
 }
 
@@ -20,8 +23,8 @@ export type ColumnType = "id" | "label" | "decimal";
 
 export interface NumberEvidence {
   readonly type?: ColumnType;
-  /** Each of its values is the id of a row, or a part of the request's path. */
+  /** Every value of the column is the id of a row, or a segment of the request's path. */
   readonly isKnownId?: true;
-  /** The fields of the request that have the same number. */
+  /** The request fields whose value equals the stored number. */
   readonly fields?: readonly string[];
 }

@@ -2,12 +2,12 @@
 import type { Shard } from "./shard.ts";
 
 export interface RouteChoice {
-  /** The texts of `--route`. */
+  /** The values of the `--route` option. */
   readonly routes?: readonly string[] | undefined;
   readonly shard?: Shard | undefined;
-  /** For `init`: only learn what a repeat does, and run no trial. */
+  /** For `init`: only learn what a duplicate of each request does, without races or faults. */
   readonly isSurvey?: true;
-  /** Left out: all trials, and no checks of a contract. */
+  /** The selected scenarios. If omitted, all trials run, but no contract checks. */
   readonly scenarios?: ScenarioChoice;
   /** For `fuzz`: generated sequences replace the listed trials. */
   readonly fuzz?: JourneyFuzz;
@@ -15,9 +15,9 @@ export interface RouteChoice {
 
 export interface JourneyFuzz {
   readonly seed: number;
-  /** By `performance.now`. */
+  /** The deadline of the search, as a `performance.now()` value. */
   readonly endsAt: number;
-  /** The search gets this long even after a slow start. */
+  /** The minimum duration of the search, even after a slow start. */
   readonly leastMs: number;
 }
 
@@ -25,26 +25,32 @@ export interface JourneyFuzz {
 export interface ScenarioChoice {
   readonly only?: readonly string[] | undefined;
   readonly except?: readonly string[] | undefined;
-  /** Of the scenarios that a keyed route gets. */
+  /** The titles and requirements of the scenarios for routes with an idempotency key. */
   readonly headings: readonly { readonly id: string; readonly title: string; readonly requirement: string }[];
 }
 
-/** `ids`: the scenarios for which a kind of trial stands. `--only` may name any of them, and `--except` the first. */
+/**
+ * Whether a kind of trial that covers the scenarios `ids` is selected.
+ * `--only` matches any of the ids, and `--except` only the first.
+ */
 export function isChosen(ids: readonly string[], choice: Omit<ScenarioChoice, "headings"> = {}): boolean {
   const { only, except = [] } = choice;
   const isNamed = only === undefined || [...ids, "journey"].some((id) => only.includes(id));
   return isNamed && ![ids[0], "journey"].some((id) => id !== undefined && except.includes(id));
 }
 
-/** A method with a path names one route, a path names the end of a route, and any other text names a part of it. */
+/**
+ * Matches a `--route` value: a method with a path must match exactly,
+ * a path matches as a suffix, and other text as a substring.
+ */
 export function namesRoute(text: string, route: string): boolean {
   const [wanted, found] = [comparable(text), comparable(route)];
-  // The name of a GraphQL operation follows its path.
+  // Match a prefix of whole words, because the name of a GraphQL operation may follow the path.
   if (/^[a-z]+ \//.test(wanted)) return `${found} `.startsWith(`${wanted} `);
   return `${found} `.includes(wanted.startsWith("/") ? `${wanted} ` : wanted);
 }
 
-/** By the name alone: each shard makes its own recording, and parallel tests send their requests in any order. */
+/** Assigns a route to a shard by a hash of its name, because each shard may record the requests in another order. */
 export function isInShard(route: string, { index, count }: Shard): boolean {
   const hash = [...route].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 1_000_003, 0);
   return hash % count === index - 1;

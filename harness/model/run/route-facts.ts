@@ -17,7 +17,7 @@ export type OnceBy = "header" | "field" | "event" | "owner" | "provider";
 
 export interface MemberFacts {
   readonly route: string;
-  /** It is a recorded request with its key, and with another value in this field. */
+  /** Set for a copy of a recorded request that keeps the idempotency key: the field whose value was changed. */
   readonly otherField?: string | undefined;
 }
 
@@ -34,60 +34,66 @@ export interface SuiteGap extends RouteGap {
 
 export interface RouteFacts {
   readonly journey: string;
-  /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
+  /**
+   * The route, such as `POST /orders/:id/ship`.
+   * Each different use of it is tested separately, under a name such as `POST /orders #2`.
+   */
   readonly route: string;
-  /** Only if earlier releases gave it another name. Their known failures still have that one. */
+  /** The route's name in earlier releases, if it differs. Their files of known failures still use that name. */
   readonly formerRoute?: string;
-  /** By member. The member with the name of the group is the recorded request. */
+  /** For each request name: why that request must take effect only once. The recorded request has the group's own name. */
   readonly onceBy: Readonly<Record<string, OnceBy>>;
-  /** By member. Left out by older histories. */
+  /** The route and the changed field of each request, by name. Absent in older histories. */
   readonly requests?: Readonly<Record<string, MemberFacts>>;
-  /** The words of the trials whose hold or fault was not reached. */
+  /** The descriptions of the trials that never hit their breakpoint. */
   readonly missedTrials?: readonly string[];
-  /** Why cells of its scorecard lack trials. Left out by older histories. */
+  /** Why cells in this route's row of the scorecard lack trials. Absent in older histories. */
   readonly gaps?: readonly CellGap[];
-  /** A scheduler seems to send it, and so sends it again even after a success. */
+  /** The request seems to come from a scheduler, which sends it again even after a success. */
   readonly isScheduled?: true;
-  /** Its key is known to name a request, and no object. */
+  /** The key field is known to be an idempotency key, and not the id of an object. */
   readonly isPlainKey?: true;
   /** From the target file: the fields that may differ in a replay. */
   readonly volatile?: readonly string[];
-  /** It is a GET that returns HTML. */
+  /** The request is a GET that returns HTML. */
   readonly isPage?: true;
-  /** It is an HTML form with a token, so a double click sends the same token twice. */
+  /** The request submits an HTML form with a token, so a double click sends the same token twice. */
   readonly hasFormToken?: true;
-  /** What the target file says about the route. */
+  /** The user's setting for this route in the target file: `once`, `allowed`, or `untested`. */
   readonly answer?: RouteAnswer;
-  /** Left out if the route was not tested. Older histories call a server error `refused`, so read it with `repeatOf`. */
+  /**
+   * What sending the request twice does, if it was tested.
+   * Read it with `repeatOf`, because older histories call a server error `refused`.
+   */
   readonly repeat?: { readonly effect: RepeatEffect; readonly status: number };
-  /** Only if it runs again now: what the snapshot says that its repeat did. */
+  /** Set on a regression: a duplicate now runs again, but the saved snapshot lists this safe behaviour. */
   readonly wasSafe?: RepeatEffect;
-  /** The journey has a snapshot, which does not say what this repeat does. */
+  /** The journey's snapshot file has no entry for what a duplicate of this request does. */
   readonly isUnsaved?: true;
-  /** Only in the first group of a journey: the routes in the code of the service to which its test sent nothing. */
+  /** The routes in the service's source that the test never called. Stored only with the journey's first route. */
   readonly unreached?: readonly string[];
-  /** Only in the first group of a journey with `suite`. */
+  /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */
   readonly suiteGaps?: readonly RouteGap[];
   /** The routes of a suite with a request that did not replay, for the snapshot. Only the first route of the suite has them. */
   readonly notReplayed?: readonly RouteGap[];
-  /** Only in the first group of a journey: the routes of its snapshot or its answers that no longer play. */
+  /** The routes in the snapshot or the target file that can no longer be tested. Stored only with the journey's first route. */
   readonly lostRoutes?: readonly RouteGap[];
-  /** If the run asks about its repeat: the code that runs again. */
+  /** The source location that a duplicate executes again. Set if the report asks the user whether that is intended. */
   readonly source?: Source;
-  /** Why it was not tested, or not to the end. */
+  /** Why the route was not tested, or not completely. */
   readonly notTested?: string;
-  /** Only the end of the run has kept it from its last trials. */
+  /** The route lacks some trials only because the run ended first. */
   readonly isUnfinished?: true;
-  /** What is not compared in any trial of the route. */
+  /** The nondeterministic tables and columns, which no trial of the route compares. */
   readonly varying: Varying;
-  /** By route: what else is not compared in a trial that has a request of that other route. */
+  /** For each other route: the extra tables and columns to ignore when a trial also sends a request to that route. */
   readonly varyingWith?: Readonly<Record<string, Varying>>;
-  /** Left out by older histories. */
+  /** The evidence on which tables are caches, locks, queues, or idempotency keys. Absent in older histories. */
   readonly evidence?: RoleEvidence;
-  /** Only for the first request of its route that has a key. */
+  /** The results of the contract checks. Set only for the route's first request with an idempotency key. */
   readonly key?: RouteKey;
   readonly keyLife?: KeyLife;
-  /** Left out if the journey has no snapshot. One of an earlier release has no `logs`. */
+  /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** The target file says `tables.undecided: warn`. */
   readonly acceptsQuestions?: true;
@@ -95,11 +101,14 @@ export interface RouteFacts {
   readonly unread: readonly string[];
   /** The tables and columns that the service writes for any request, even for one that it refuses. */
   readonly ofEachRequest?: readonly string[];
-  /** The routes of dependencies that it calls before it uses a table that it changes. Left out by older histories. */
+  /** The dependency routes that the handler calls before it touches any table that it changes. Absent in older histories. */
   readonly firstCalls?: readonly string[];
-  /** The routes of dependencies without keys, and whether a fault may `repeat` or `lose` a call there. */
+  /** For each dependency route without idempotency keys: whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
-  /** The routes of dependencies with neither `key` nor a preset, with `atMostOnce` of the file. Left out by older histories. */
+  /**
+   * The dependency routes with neither `key` nor a preset in the target file, each with its `atMostOnce` setting.
+   * Absent in older histories.
+   */
   readonly keylessCalls?: Readonly<Record<string, { readonly atMostOnce?: boolean | undefined }>>;
 }
 
@@ -108,106 +117,118 @@ export function repeatOf({ repeat }: Pick<RouteFacts, "repeat">): RouteFacts["re
   return isError ? { ...repeat, effect: "server-error" } : repeat;
 }
 
-/** `unknown`: a server error, a request to wait, a page that may say anything, or no response. */
+/**
+ * How a client understands a response.
+ * `unknown` covers a server error, "still in progress", an ambiguous page, and no response.
+ */
 export type Reading = "success" | "refusal" | "unknown";
 
 export interface ReadResponse {
   readonly member: string;
   readonly reading: Reading;
-  /** With the meaning of an error inside a 200. 0: there was no response. */
+  /** The HTTP status, or the status that an error inside a 200 stands for. 0 if there was no response. */
   readonly status: number;
-  /** Hashes of the ids that a success names, by their fields. */
+  /** Hashes of the ids in a successful response, by field. */
   readonly ids?: Readonly<Record<string, string>>;
-  /** The same for the amounts in a success of a request with a key. */
+  /** Hashes of the amounts in a successful response, by field. Set only for a request with an idempotency key. */
   readonly amounts?: Readonly<Record<string, string>>;
 }
 
 export interface TrialEnd {
-  /** Left out for a clean trial, and by older histories. */
+  /** The trial's stable name and family. Absent for a baseline, and in older histories. */
   readonly identity?: TrialIdentity;
-  /** Its column in the scorecard. Left out like `identity`. */
+  /** The trial's column in the scorecard. Absent for a baseline, and in older histories. */
   readonly situation?: SituationId;
-  /** In the order of their arrival. */
+  /** The responses in the order of their arrival. */
   readonly responses: readonly ReadResponse[];
   readonly changes: readonly StateChange[];
-  /** Only for a clean trial: its changes before a poll found its job. The same state leads to the same job. */
+  /** For a baseline: the changes before its background job began. A trial that reaches this state will run the same job. */
   readonly beforeJobs?: readonly StateChange[];
-  /** What was there when the client got its error, before any retry. */
+  /** The changes at the moment when the client got its error, before any retry. */
   readonly beforeRetry?: readonly StateChange[];
-  /** Only if it promises "once": its request came once more at the end, and got this. */
+  /** The response to the final retry, which is sent only for a request that must take effect once. */
   readonly repeat?: ReadResponse;
-  /** What was there before that repeat, if the repeat changed more than a plain one does. */
+  /** The changes before the final retry. Set only if that retry changed more than an ordinary retry does. */
   readonly beforeRepeat?: readonly StateChange[];
-  /** Its leases and locks expired while their owner was held. */
+  /** The trial let leases and locks expire while their owner was paused. */
   readonly hasExpired?: true;
-  /** The site of each call that the paused owner of a lease had yet to make. */
+  /** The dependency routes that the paused owner of a lease had yet to call. */
   readonly callsAfterPause?: readonly string[];
-  /** The site of each call that came again with a key which the target file does not declare. It counts as no effect. */
+  /**
+   * The routes of the calls that a mock deduplicated by an idempotency key which the target file does not declare.
+   * These calls count as no effect.
+   */
   readonly mergedCalls?: readonly string[];
-  /** The site of each call that a provider refused because another payload had used its key. */
+  /** The routes of the calls that a provider rejected because their idempotency key had been used with another payload. */
   readonly mismatchedCalls?: readonly string[];
-  /** A mock could only guess the response to this call, so the trial proves nothing. `line` describes it in the target file. */
+  /**
+   * A call whose response the mock had to guess, so that the trial cannot be judged.
+   * `line` is the setting that would define the response.
+   */
   readonly unknownCall?: { readonly site: string; readonly line: string };
-  /** Its call was declined. `changes` were there before any retry. `isTold`: a response with the status of a success admits the failure. */
+  /**
+   * Set if the provider declined the call. `changes`: the state before any retry.
+   * `isTold`: a response with a success status reports the failure.
+   */
   readonly decline?: { readonly changes: readonly StateChange[]; readonly isTold: boolean };
-  /** Its job gave up. `isTold`: the response to a retry admits that. */
+  /** Set if the background job gave up. `isTold`: the response to the client's retry reports the failure. */
   readonly deadJob?: { readonly isTold: boolean };
-  /** A retry repeated a call that was still in flight, without a status query. */
+  /** A retry repeated a provider call that was still in flight, without first asking for its status. */
   readonly hasBlindCall?: true;
-  /** As in its fault. */
+  /** Copied from `HandlerFault.isStrict`: the target file promises a specific behaviour after this fault. */
   readonly isStrict?: true;
-  /** That owner then got an error, when its successor had finished. */
+  /** The paused owner of a lease got an injected error after the request that took over had finished. */
   readonly hasLateFault?: true;
-  /** As in its plan. */
+  /** Copied from the plan: the request sequences whose baselines the trial may match. */
   readonly expects?: readonly (readonly string[])[];
-  /** Its fault or its hold came in the work after the response. */
+  /** The trial's breakpoint was in background work, after the response. */
   readonly isInJob?: true;
-  /** Until this time, in microseconds, its first request was held while the second one ran. */
+  /** When the paused first request was resumed, in microseconds. */
   readonly heldUntil?: number;
-  /** The times that it stored were made older by this much, so that leases and delays have run out. */
+  /** How far the trial's stored timestamps were backdated, so that leases and delays expire. */
   readonly agedMs?: number;
-  /** Each time that they were aged, with the age that they then had in all. */
+  /** Each backdating of the stored timestamps: when it happened, and the total shift so far. */
   readonly ageings?: readonly { readonly at: number; readonly ms: number }[];
-  /** Only for a clean trial: it has waited until keys expired, so it explains only a trial with a fault, which waits too. */
+  /** This baseline waited until Redis keys expired. Only fault trials, which wait as long, are compared with it. */
   readonly hasOutlastedKeys?: true;
-  /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial can fail its route. */
+  /** Marks the confirmation run of a trial that looked wrong, with real waits. Only a confirmation run can fail a route. */
   readonly isSecondPlay?: true;
-  /** It looked wrong, and got no second play because another trial of its family has failed. */
+  /** The trial looked wrong, but was not rerun because a similar trial had already failed. */
   readonly isUnconfirmed?: true;
-  /** This first play looked wrong only because it ended too early, or because another trial wrote into it. */
+  /** The trial looked wrong only because it ended too early, or because a delayed write of another trial arrived. */
   readonly isExplained?: true;
-  /** Only if some plays of this trial were right: how many were wrong. */
+  /** For an intermittent failure: how many runs of the trial failed, out of how many. */
   readonly frequency?: { readonly failed: number; readonly tries: number };
-  /** The later request of the journey after which the state was right. */
+  /** The later request of the recorded test that repaired the wrong state. */
   readonly healedBy?: string;
   /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */
   readonly slowPoll?: string;
-  /** Its unfinished work is stored in this place, so a sweep may finish it later than the trial has looked. */
+  /** The table that holds the trial's unfinished work, which a recovery task may still complete. */
   readonly storedIn?: string;
   /** The same trial was right when all its requests went to one replica. */
   readonly needsTwoReplicas?: true;
-  /** How often its race showed when the requests were only sent at once. */
+  /** How often the race occurred when the requests were sent simultaneously without a breakpoint. */
   readonly withoutHolding?: { readonly failed: number; readonly tries: number };
 }
 
-/** What the judge makes of a trial so far. The runner needs it to end its waits, and to know what to play again. */
+/** The interim verdict on a running trial. The runner uses it to stop waiting, and to choose what to rerun. */
 export interface TrialReview {
   readonly level: "right" | "note" | "question" | "failure";
-  /** What is wrong at that level. Trials with one cause tend to have the same. */
+  /** The most severe differences from the baseline. Trials that fail for one cause tend to have the same list. */
   readonly sites: readonly string[];
-  /** The tables and routes of those sites. */
+  /** The tables and dependency routes with the most severe differences. */
   readonly places: readonly string[];
-  /** What fails it, such as `orders: extra`. */
+  /** What makes the trial fail, such as `orders: extra`. */
   readonly wrong: readonly string[];
-  /** Something is there too often, so waiting is unlikely to cure it. */
+  /** Whether an effect happened too often, which waiting is unlikely to repair. */
   readonly hasSurplus: boolean;
-  /** A new row has a wrong value, which may only depend on the process that wrote it. */
+  /** Whether an inserted row has an unexpected value, which may only depend on the process that wrote it. */
   readonly hasOtherValue: boolean;
-  /** Only calls are there too often. No wait can take them back. */
+  /** Whether the only failures are extra calls to dependencies, which no wait can undo. */
   readonly isFinal: boolean;
-  /** Only records of keys are in question, so one more repeat would decide. */
+  /** Whether only stored idempotency keys differ, so that one more retry would decide the trial. */
   readonly needsRepeat: boolean;
-  /** The clean sequences that it may equal, and the one that is nearest among those that were played. */
+  /** The request sequences whose baselines the trial may match. `nearest` is the closest match among those that have run. */
   readonly sequences: readonly (readonly string[])[];
   readonly nearest: readonly string[];
 }

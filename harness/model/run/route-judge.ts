@@ -5,14 +5,14 @@ import type { RouteGroup, RouteTrial } from "./route-group.ts";
 import type { StateChange } from "./state-changes.ts";
 
 export interface RouteJudge {
-  /** Is the trial right so far, and is it worth a second play? */
+  /** Judges a trial in its current state, so that the runner can decide whether to wait or rerun it. */
   review(group: RouteGroup, trial: RouteTrial): TrialReview;
-  /** `twice`: the clean play of the request and its repeat. Has it done the work a second time? */
+  /** Whether a duplicate did the work again. `twice` is the baseline that sends the request two times. */
   runsAgain(group: RouteGroup, twice: RouteTrial): boolean;
-  /** `play`: a clean one of a changed request. Has it another effect than the recorded request? */
+  /** Whether a modified request, whose baseline is `play`, has another effect than the recorded request. */
   hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean;
-  /** The places that the request writes, and that are logs, caches, or records of keys. */
+  /** The logs, caches, and tables of idempotency keys that the request writes. */
   recordsOf(group: RouteGroup): readonly string[];
-  /** What a repeat does again, if the judge will ask whether that is meant. */
+  /** The change that a duplicate makes again, if the report will ask the user whether that is intended. */
   questionedChange(group: RouteGroup): StateChange | undefined;
 }

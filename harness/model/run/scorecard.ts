@@ -17,7 +17,7 @@ export type SituationId = keyof typeof SITUATIONS;
 
 export const SITUATION_IDS = Object.keys(SITUATIONS) as [SituationId, ...SituationId[]];
 
-/** The worst first. Their marks are `✗`, `?`, `–`, `✓`, and `·`. Only the first two change the exit code. */
+/** The states of a cell, worst first, shown as `✗`, `?`, `–`, `✓`, and `·`. Only the first two change the exit code. */
 export const CELL_STATES = ["fail", "undecided", "limit", "pass", "impossible"] as const;
 
 export type CellState = (typeof CELL_STATES)[number];
@@ -35,7 +35,7 @@ export interface CellTrial {
 export interface ScoreCell {
   readonly situation: SituationId;
   readonly state: CellState;
-  /** Why it has no tick, or what its tick leaves out. It does not name its route, so equal reasons share a footnote. */
+  /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
 }
@@ -51,7 +51,7 @@ export interface CellGap {
    */
   readonly kind: "impossible" | "partial" | "limit" | "undecided";
   readonly reason: string;
-  /** The planned trial that was not reached. */
+  /** The description of the trial that never hit its breakpoint. */
   readonly trial?: string;
 }
 

@@ -7,21 +7,21 @@ export interface StateChange {
   /** A table, or the route of a dependency. */
   readonly place: string;
   readonly kind: "insert" | "update" | "delete" | "call";
-  /** For an update or a delete: which row of the checkpoint. */
+  /** For an update or a delete: the key of the affected row. */
   readonly row?: string;
   /** The new values, such as `total` or `payload/amount`. New ids and times are masked, and long texts are hashed. */
   readonly cells: Row;
-  /** For an update: the same cells in the checkpoint. */
+  /** For an update: the previous values of the changed cells. */
   readonly was?: Row;
-  /** Its store removes it by itself, as it does a cache, a session, or a lock. */
+  /** The row is a Redis key with an expiry, such as a cache entry, a session, or a lock. */
   readonly expires?: true;
-  /** By column: the times that lie ahead, such as the end of a paid period. `cells` has only their days. */
+  /** The exact future timestamps by column, such as the end of a paid period. `cells` rounds them to days. */
   readonly times?: Readonly<Record<string, Deadline>>;
 }
 
 /**
- * By table or `table.column`: what equal clean plays disagree on. `value`: what they write. `write`: whether they do.
- * `time`: the time of day.
+ * What differs between identical runs, by table or `table.column`:
+ * the `value` that is written, whether there is a `write` at all, or the `time` of day.
  */
 export type Varying = Readonly<Record<string, "value" | "write" | "time">>;
 
@@ -32,7 +32,7 @@ export type StateDifference = { readonly change: StateChange } & (
       readonly column: string;
       readonly actual: string | null;
       readonly expected: string | null;
-      /** Only for two times of one day: how many seconds later the found one is. */
+      /** For two timestamps of the same day: how many seconds the actual one is later than the expected one. */
       readonly laterBy?: number;
     }
 );
@@ -51,7 +51,7 @@ export function differencesBetween(actual: Changes, expected: Changes, varying: 
   );
 }
 
-/** `orders`, or `accounts.balance`. */
+/** Names the table or column of a difference, such as `orders` or `accounts.balance`. */
 export function siteOfDifference({ change: { place }, column }: StateDifference): string {
   return column === undefined ? place : `${place}.${column}`;
 }
@@ -72,7 +72,7 @@ export function isNumeric(value: string | null | undefined): boolean {
   return /^-?\d+(\.\d+)?$/.test(value ?? "");
 }
 
-/** New rows have no identity, so equal ones are paired first, and then the most similar ones. */
+/** Inserted rows have no stable id, so equal rows are paired first, and then the most similar ones. */
 function differencesAmong(actual: Changes, expected: Changes, varying: Varying): readonly StateDifference[] {
   const [extra, missing] = [new Set(actual), new Set(expected)];
   for (const one of actual) {
@@ -108,7 +108,7 @@ function otherCells(change: StateChange, other: StateChange, varying: Varying): 
   });
 }
 
-/** For cells with the same day. A change that is left out has kept the time of the checkpoint. */
+/** Compares two timestamps that fall on the same day. An undefined side has kept the timestamp of the checkpoint. */
 function otherTime(change: StateChange, column: string, ...sides: (StateChange | undefined)[]): StateDifference | [] {
   const [actual, expected] = sides.map((one) => one?.times?.[column]);
   const isKept = sides.some((one) => one?.cells[column] === undefined);

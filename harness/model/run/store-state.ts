@@ -5,17 +5,20 @@ import type { ColumnType } from "./role-evidence.ts";
 export type Row = Readonly<Record<string, string | null>>;
 
 export interface TableState {
-  /** By the values of `key`, joined by commas. Without a key: by the whole row, and its number among equal rows. */
+  /**
+   * The rows by their primary key values, joined by commas.
+   * Without a primary key: by the whole row and its index among equal rows.
+   */
   readonly rows: ReadonlyMap<string, Row>;
   /** The columns that identify a row. */
   readonly key: readonly string[];
-  /** The columns of its other unique keys. */
+  /** The columns of the table's unique keys, other than the primary key. */
   readonly unique?: readonly string[];
-  /** What its schema says. A column of whole numbers that is no foreign key is left out. */
+  /** The column types from the schema. Integer columns that are not foreign keys are left out. */
   readonly types?: Readonly<Record<string, ColumnType>>;
-  /** Its rows are the calls that this dependency has executed at one route. */
+  /** Set if this is not a real table: the rows are the calls that the named dependency has executed at one route. */
   readonly dependency?: string;
-  /** Its rows are jobs or messages, and the service itself has taken one. */
+  /** Whether the rows are jobs or messages of a queue that the service itself consumes. */
   readonly isOwnQueue?: boolean;
 }
 
@@ -23,51 +26,54 @@ export interface TableState {
 export const JOB_STATES = ["due", "delayed", "none"] as const;
 export type JobState = (typeof JOB_STATES)[number];
 
-/** A mock of the team has given a response that it may not have given after a real restore. */
+/** A response of a user-run mock that may depend on earlier trials, because that mock cannot be restored. */
 export interface Doubt {
   readonly dependency: string;
-  /** A sentence with the call and the fix. */
+  /** The message for the user, which names the call and the fix. */
   readonly text: string;
 }
 
 /** A mock has refused a call that the target file does not describe, or has guessed the response to a lookup. */
 export interface GuessedReply {
   readonly route: string;
-  /** Only for a lookup: the routes that have created the objects which it names. */
+  /** For a lookup: the dependency routes that created the objects which the lookup asks for. */
   readonly found?: readonly string[];
-  /** The body that the target file or an OpenAPI document gives it. */
+  /** The response body from the target file or an OpenAPI document. */
   readonly body?: unknown;
 }
 
 export interface StoreState {
-  /** By the names that reports and `tables.ignore` use. A table that is left out has no rows. */
+  /** The tables, by the names that reports and `tables.ignore` use. A missing table is empty. */
   readonly tables: ReadonlyMap<string, TableState>;
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
-  /** Left out if the store has no queue of a known kind. */
+  /** The most urgent state among the queued jobs. Absent if the store has no known kind of queue. */
   readonly jobs?: JobState;
   /** Only with delayed jobs: when the first of them is due, by `Date.now()`. */
   readonly nextJobAtMs?: number;
-  /** For `write`: this is the present state, made older by so much. Queues keep their jobs, and their timers age too. */
+  /**
+   * Tells `write` that this is the current state, backdated by this much.
+   * Queues then keep their jobs, and their timers are backdated too.
+   */
   readonly agedMs?: number;
-  /** Since the start of the recording, in their order. */
+  /** The mock responses that may depend on earlier trials, in order, since the recording began. */
   readonly doubts?: readonly Doubt[];
   readonly guesses?: readonly (GuessedReply & { readonly dependency: string })[];
-  /** The site of each call that took no effect only because of a key which the target file does not declare. */
+  /** The routes of the calls that a mock deduplicated by an idempotency key which the target file does not declare. */
   readonly mergedCalls?: readonly string[];
-  /** The site of each call that was refused because another payload had used its key. */
+  /** The routes of the calls that were rejected because their idempotency key had been used with another payload. */
   readonly mismatchedCalls?: readonly string[];
-  /** What else the store needs to come back to this state. It is not compared. */
+  /** Private data that the store needs to restore this state, and that is never compared. */
   readonly hidden?: unknown;
 }
 
 /** A store that the run owns. The service keeps its connections while the store is read and written. */
 export interface RestorableStore extends AsyncDisposable {
-  /** What is committed. A table that has not changed since the last call is the same object, so it costs nothing to compare. */
+  /** Reads the committed data. An unchanged table is returned as the same object, so comparing it costs nothing. */
   read(): Promise<StoreState>;
   /**
-   * Makes the store hold this state, and fires no trigger. The state comes from `read`, but may have other counters, and
-   * other times outside of `key`. Rejects within a few seconds if the service holds a lock that is in the way.
+   * Restores a state without firing triggers. The state comes from `read`, perhaps with shifted counters
+   * and non-key timestamps. Rejects within a few seconds if a lock of the service blocks the write.
    */
   write(state: StoreState): Promise<void>;
 }

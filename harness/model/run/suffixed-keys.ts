@@ -2,7 +2,7 @@
 
 export const KEY_FAMILIES = ["plain-first", "suffix-first", "at-once"] as const;
 
-/** They follow a colon. The most common ones come first. */
+/** Suffixes that services append to a stored idempotency key after a colon, most common first. */
 export const SUFFIX_WORDS = [
   "lock",
   "response",
@@ -17,7 +17,7 @@ export const SUFFIX_WORDS = [
   "request",
 ];
 
-/** Finds such a key with a colon in a text. Its group is the suffix. */
+/** Matches a generated idempotency key with a suffix such as `:lock`, and captures the suffix. */
 export const SUFFIXED_KEY = new RegExp(
   `(?:${KEY_FAMILIES.join("|")})-\\w{12}(:(?:${SUFFIX_WORDS.join("|")}))(?![a-z])`,
 );

@@ -1,4 +1,4 @@
-/** What tells one trial of a route from another, in every run: no id, seed, statement, or line of code is a part of it. */
+/** Identifies a trial of a route in a way that is stable across runs: without ids, seeds, SQL text, or line numbers. */
 
 /** The trials of one family tend to fail for one cause. */
 export const TRIAL_FAMILIES = [
@@ -6,9 +6,9 @@ export const TRIAL_FAMILIES = [
   "late-repeat",
   "duplicate-race",
   "job-race",
-  /** Two different requests of one route. */
+  /** A race between two different requests to the same route. */
   "route-race",
-  /** With a request of another route. */
+  /** A race with a request to another route. */
   "pair-race",
   "limit",
   "order",
@@ -27,21 +27,27 @@ export type TrialFamily = (typeof TRIAL_FAMILIES)[number];
 
 export interface TrialIdentity {
   readonly family: TrialFamily;
-  /** Such as `an error at a write to orders`. Files of known failures have it, so its words must never change. */
+  /**
+   * The trial's name, such as `an error at a write to orders`.
+   * Files of known failures store it, so the wording must never change.
+   */
   readonly name: string;
-  /** From 2: which of several equal points it disturbs. Moved code changes this. */
+  /**
+   * Which of several similar steps the trial targets.
+   * Absent for the first. Reordering the service's code changes this number.
+   */
   readonly nth?: number | undefined;
-  /** A duplicate arrives while its fault is held back. */
+  /** A duplicate arrives while the request is paused just before its fault. */
   readonly hasDuplicate?: true | undefined;
   /** The other route of a race. */
   readonly partner?: string | undefined;
 }
 
-/** A burst and a held interleaving are the same race. */
+/** A race has the same identity whether its requests were sent simultaneously or interleaved with a breakpoint. */
 export function raceWith(partner: string): TrialIdentity {
   return { family: "pair-race", name: `a race with ${partner}`, partner };
 }
 
-/** The judge expects more of these two trials than of the others in their families. */
+/** The next two trials are judged by stricter rules than the others of their families. */
 export const RETRY_AT_LIMIT: TrialIdentity = { family: "limit", name: "a retry of the last allowed request" };
 export const JOB_AFTER_ITS_END: TrialIdentity = { family: "late-repeat", name: "a poll after its job has ended" };

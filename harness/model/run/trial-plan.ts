@@ -1,4 +1,4 @@
-/** What happens to one fresh object, as data. The groups of a target file and Stripe's flows have the same steps. */
+/** The plan of a trial as plain data. Journeys, groups of related messages, and Stripe flows share these steps. */
 
 import type { SqliteWrite } from "./controls.ts";
 import type { FaultForm } from "./fault-form.ts";
@@ -9,48 +9,60 @@ export type Variant = "plain" | "unknown-type" | "equal-times";
 
 export interface TrialPlan {
   readonly kind: TrialKind;
-  /** Such as `return-page, then payment-succeeded`. */
+  /** The trial's description, such as `return-page, then payment-succeeded`. */
   readonly words: string;
-  /** The parts of `words`, mostly one for each step. Older histories lack them. */
+  /** The description split into phrases, mostly one per step. Absent in older histories. */
   readonly phrases?: readonly string[];
   readonly steps: readonly ObjectStep[];
-  /** Default: `plain`. */
+  /** How the events are modified. Default: `plain`. */
   readonly variant?: Variant;
-  /** What happens at the sender. Default: its main story. */
+  /** Names an alternative starting state or flow, such as a renewal. Only trials with the same `story` are compared. */
   readonly story?: string;
   /** The event of the setup that is kept back, until a step delivers it. */
   readonly withheld?: string;
-  /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
+  /**
+   * Journeys only: how to reach the trial's starting state,
+   * `after` a later request of the test or after a number of `repeats`.
+   */
   readonly start?: AfterRequest | AfterRepeats;
-  /** Only on a checkpoint: for how long its client retries. Default: as the target file says. */
+  /** Journeys only: for how long the client retries. Default: the target file's setting. */
   readonly patienceMs?: number;
-  /** Only on a checkpoint: its repeat goes to the second replica, although a clean play differs there. */
+  /** Journeys only: send the duplicate to the second replica, even though the baseline differs there. */
   readonly crossesReplicas?: true;
-  /** Only on a checkpoint: the request that has taken the last place comes again. */
+  /** Journeys only: the trial retries the request that used up a limit, such as the last seat. */
   readonly isRetryAtLimit?: true;
-  /** Only on a checkpoint: it waits this long at its end, even if it is right, because a write comes late. */
+  /** Journeys only: wait this long at the end for a delayed write, even if the state looks correct. */
   readonly waitsMs?: number;
-  /** Only on a checkpoint: it fails only now and then, so `again` plays it several times. */
+  /** Journeys only: the trial fails intermittently, so the command `again` runs it several times. */
   readonly isIntermittent?: true;
-  /** Only on a checkpoint: the clean sequences that it may equal. Default: those that explain its responses. */
+  /** Journeys only: the request sequences whose baselines the trial may match. Default: those that fit its responses. */
   readonly expects?: readonly (readonly string[])[];
 }
 
-/** A step leaves out a member that its object does not have. A trial whose hold or fault is not reached is not judged. */
+/**
+ * One step of a trial. A member is a named request or event,
+ * and is skipped if the tested object has none of that name. A trial that misses its pause or fault is not judged.
+ */
 export type ObjectStep =
-  /** At once. They go to one replica or to several: a lock in the process may hide a race, and a cache may cause one. */
+  /**
+   * Sends the requests simultaneously, to one replica or several:
+   * an in-process lock may hide a race, and a cache may cause one.
+   */
   | {
       readonly do: "deliver";
       readonly members: readonly string[];
       readonly isOneReplica?: boolean;
-      /** Only on a checkpoint: the jobs end, so much time passes, and the polls run, before any member is sent. */
+      /** Journeys only: before sending, let jobs finish, simulate this much time, and let the polls run. */
       readonly agedMs?: number;
     }
-  /** The others arrive one after another while the member's handler is held. Those that do not exist yet follow it. */
+  /**
+   * Pauses the handler of `member`, and sends the messages of `meanwhile` in turn.
+   * Events that do not exist yet are sent afterwards.
+   */
   | { readonly do: "hold"; readonly member: string; readonly at: HoldPoint; readonly meanwhile: readonly string[] }
   /**
-   * Only on a checkpoint: the second member runs while the first waits at this point. Without one, the next poll runs.
-   * `pauseMs`: before that, the stored times become so much older, so that the lease of the first one expires.
+   * Journeys only: pauses the first request at `at` while the second request, or else the next poll, runs.
+   * `pauseMs` first simulates that much time, so that the paused request's lease expires.
    */
   | {
       readonly do: "overtake";
@@ -58,84 +70,90 @@ export type ObjectStep =
       readonly at: HandlerPoint;
       readonly isAfter?: true;
       readonly pauseMs?: number;
-      /** The first one goes on as soon as the second one has passed the same point, so both work at once. */
+      /** Resume the first request as soon as the second has passed the same statement, so that both run concurrently. */
       readonly untilPassed?: true;
-      /** If the second one has succeeded meanwhile, the statement or call of the first one fails. */
+      /** If the second request has succeeded in the meantime, fail the paused statement or call of the first. */
       readonly thenFails?: true;
-      /** The second one waits before this point until the first one has its response. */
+      /** Pause the second request before this step until the first request has its response. */
       readonly otherWaitsAt?: HandlerPoint;
-      /** So much time passes before the first member is sent. */
+      /** The time to simulate before the first request is sent. */
       readonly agedMs?: number;
     }
-  /** The statements of two members run in this order. */
+  /** Runs the statements of two requests in the order of `moves`. */
   | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }
   /**
-   * The member's handler gets the fault once. Its sender then delivers it until it is acknowledged. `hasDuplicate`: a
-   * second request arrives while the handler is held at the fault, and its response counts too.
+   * Injects the fault once into the handler of `member`, which is then retried until it succeeds.
+   * `hasDuplicate`: a second request arrives while the handler is paused at the fault, and its response is judged too.
    */
   | {
       readonly do: "fail";
       readonly member: string;
       readonly fault: HandlerFault;
       readonly hasDuplicate?: boolean;
-      /** Only on a checkpoint: so much time passes before the member is sent. */
+      /** Journeys only: the time to simulate before the request is sent. */
       readonly agedMs?: number;
     };
 
-/** `call`: each response of the sender's API. A `commit` counts from 1, among those that publish one of the `tables`. */
+/**
+ * Where to pause a handler: at each `call` to the webhook sender's API,
+ * or at the nth `commit` (from 1) that changes one of the `tables`.
+ */
 export type HoldPoint = "call" | { readonly commit: number; readonly tables?: readonly string[] };
 
-/** Something that a handler was seen to do. */
+/** An observed step of a handler, such as a statement or a call, at which a trial can pause it or inject a fault. */
 export interface HandlerPoint {
   /** A `write` changes rows. A `commit` publishes them. A `call` has an effect at a dependency, and a `lookup` has none. */
   readonly kind: "write" | "commit" | "call" | "lookup" | "read" | "response";
-  /** The table or the route. */
+  /** The table of a statement, or the route of a call. */
   readonly place: string;
-  /** No proxy sees the statements of SQLite, so a write there is known by what it does to its table. */
+  /** Identifies a SQLite write by its kind, such as an insert, because no proxy can see SQLite's statements. */
   readonly verb?: SqliteWrite["verb"];
-  /** Only from the store proxy. `nth` counts the statements of this name, from 1. */
+  /** The statement as the database proxy names it. `nth` counts the statements with this name, from 1. */
   readonly statement?: { readonly name: string; readonly nth: number };
-  /** The same by its verb and tables alone. That finds a statement whose text varies, as with a random alias. */
+  /** The statement's verb and tables, which still match when its text varies, as with a random alias. */
   readonly outline?: { readonly name: string; readonly nth: number };
-  /** For a call, and for any point on a checkpoint: which one of its kind at this place, from 1. */
+  /**
+   * The position, from 1, among the steps of the same kind on this table or route.
+   * Set for calls, and for all steps of journeys.
+   */
   readonly nth?: number;
-  /** The commit of a write outside of a transaction. The handler cannot tell the two apart. */
+  /** Marks the autocommit of a write outside a transaction. The handler sees the write and its commit as one step. */
   readonly isImplicit?: boolean;
-  /** Only on a checkpoint: it comes after the response. */
+  /** Journeys only: the step is background work after the response. */
   readonly isLate?: true;
 }
 
 export interface HandlerFault {
   readonly id: NonNullable<RelatedTrial["fault"]>["id"];
   readonly at: HandlerPoint;
-  /** Only on a checkpoint. */
+  /** Journeys only: a special form of the fault, such as a deadlock or a declined payment. */
   readonly form?: FaultForm;
   /**
-   * The owner has promised more than "no harm" for this form: a decline is final, a job that gives up frees its key, or
-   * a retry after a disconnect queries the status before it calls again.
+   * The target file promises a specific behaviour after this fault: a decline is final, a job that gives
+   * up frees its idempotency key, or a retry after a disconnect asks for the status before it calls again.
    */
   readonly isStrict?: true;
-  /** Only for a kill. Default: it comes before the point. */
+  /** For a kill: whether it comes after the step. Default: before. */
   readonly isAfter?: boolean;
-  /** Only on a checkpoint: its process is killed when it has handled the fault, and before its own retry. */
+  /** Journeys only: kill the process after it has handled the fault, and before it retries internally. */
   readonly thenKills?: true;
-  /** The route of a call from which no commit parts the fault. */
+  /** The route of a dependency call next to the fault, with no commit between the two. */
   readonly besideCall?: string;
 }
 
-/** What a command looks for in each group, for `ms`. `fuzz` adds random trials. `explore` runs only interleavings. */
+/** A search of `ms` in each group of related requests. `fuzz` adds random trials, and `explore` runs only interleavings. */
 export interface GroupSearch {
   readonly do: "fuzz" | "explore";
   readonly ms: number;
   readonly seed: number;
 }
 
-/** Two handlers are at work at once. */
+/** Whether the step makes two handlers run concurrently. */
 export function isOverlap(step: ObjectStep): boolean {
   return step.do === "fail" ? step.hasDuplicate === true : step.do !== "deliver" || step.members.length > 1;
 }
 
-/** A number in the body of a request is so many times larger than in the recording. */
+/** Multiplies a numeric field of the recorded request body by `times`. */
 export interface RaisedAmount {
   readonly field: string;
   readonly times: number;
@@ -144,23 +162,23 @@ export interface RaisedAmount {
 /** A trial begins after this request of the journey. */
 export interface AfterRequest {
   readonly after: string;
-  /** So much time has passed since, and the cleanup has run. */
+  /** The time to simulate after that request, followed by the service's cleanup of old keys. */
   readonly agedMs?: number;
-  /** The database has crashed and recovered since. */
+  /** The database crashes and recovers before the trial begins. */
   readonly hasCrashed?: true;
 }
 
-/** A trial begins after so many requests of its kind. */
+/** A starting state that is reached by sending `repeats` similar requests first. */
 export interface AfterRepeats {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
-  /** Each request acts on its own one of so many objects. `raised` is then about the request that makes them. */
+  /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */
   readonly objects?: number;
-  /** Without it, the service then accepts only one more. */
+  /** The service is still well below its limit. If absent, it accepts exactly one more request. */
   readonly hasRoom?: true;
 }
 
-/** Two requests race for the last place. */
+/** Whether two requests race for the last unit of a limit, such as the last seat. */
 export function isRaceForLimit({ start }: TrialPlan): boolean {
   return start !== undefined && "repeats" in start && !start.hasRoom;
 }

@@ -29,7 +29,7 @@ export function situationOfFamily(family: TrialFamily, hasKill: boolean): Situat
   return hasKill && family !== "lease" ? "crash" : OF_FAMILIES[family];
 }
 
-/** Older histories do not store the situation, and the oldest do not store the family either. */
+/** The scorecard column of a trial. For older histories, which do not store it, the column is derived from the kind of trial. */
 export function situationOfTrial(group: RouteGroup, trial: RouteTrial): SituationId {
   const { situation, identity } = trial.end;
   return situation ?? situationOfFamily(identity?.family ?? olderFamily(group, trial), trial.fault?.id === "kill");

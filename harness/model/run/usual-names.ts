@@ -4,14 +4,14 @@ import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
 
 const KEY_TABLE = /idempot|dedup|(^|_)inbox|(^|_)processed_(message|event|webhook|request)|^(keys|claims)$/;
-/** Such a table never holds an effect, unless the response names its row. */
+/** Names of tables that hold no business effect, unless the response refers to one of their rows. */
 const HOUSEKEEPING = words(
   "session|rate|ratelimit|limit|throttle|bucket|lock|cache|metric|stat|statistic|trace|span|heartbeat",
 );
 const LOG = words(
   String.raw`log|\w*(audit|access|request|event|change|activity|api|http)log|log(entry|entrie)|audit|history|historie|attempt|version|error|failure`,
 );
-/** Such a table is a log in some services and the effect in others. */
+/** Names of tables that are a log in some services and the business effect in others. */
 const MAYBE_LOG = words(
   "event|request|call|hit|visit|delivery|deliverie|activity|activitie|access|counter|token|run|execution|traffic|intent|draft",
 );
@@ -47,7 +47,7 @@ export function senseOfColumn(column: string): "bookkeeping" | "quantity" | "non
   return QUANTITY_COLUMN.test(name) ? "quantity" : "none";
 }
 
-/** Each try of a request may rightly add to such a table. */
+/** Whether the name suggests a table to which every attempt may add a row, such as a log. */
 export function isRecordTable(table: string): boolean {
   return isNamedAsBookkeeping(table) || /webhook_?(event|receipt)|processed/i.test(table);
 }

@@ -1,4 +1,7 @@
-/** A table, a call, or the response, with how it ends wrong, such as `orders: extra`. Files of known failures have these. */
+/**
+ * Labels such as `orders: extra`, which say how a table, a call, or the response is wrong.
+ * Files of known failures store them.
+ */
 
 export const RESPONSE = "response";
 

@@ -13,7 +13,10 @@ export type RouteAnswer = (typeof ROUTE_ANSWERS)[number];
 export const REPEAT_EFFECTS = ["same-response", "changes-nothing", "refused", "server-error", "runs-again"] as const;
 export type RepeatEffect = (typeof REPEAT_EFFECTS)[number];
 
-/** A server error may be an accident, such as two rows in one second. The next repeat may then run again. */
+/**
+ * Whether a duplicate is handled safely.
+ * A server error does not count: it may be an accidental collision, and the next duplicate may run again.
+ */
 export function isSafeRepeat(effect: string | undefined): boolean {
   return effect !== "runs-again" && effect !== "server-error";
 }
@@ -114,15 +117,15 @@ export const journey = z.strictObject({
 });
 
 export type JourneyFile = z.output<typeof journey> & {
-  /** From its snapshot, by `plainRoute`: an effect for each way in which the journey uses the route. */
+  /** From the snapshot file, keyed by `plainRoute`: what a duplicate did for each use of the route. */
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
-  /** From its snapshot: the tables and columns that count as logs. One of an earlier release has none. */
+  /** From the snapshot file: the tables and columns that count as logs. Earlier releases did not save them. */
   readonly logs?: readonly string[];
   /** From the snapshot of a suite: the routes that are known to have a request which does not replay. */
   readonly notReplayed?: readonly string[];
 };
 
-/** Undefined: the target file names none, or not for this journey. */
+/** The idempotency contract to check. Undefined if the target file names none, or turns it off for this journey. */
 export function contractOfJourney(
   { contract, namesContract }: { readonly contract: Contract; readonly namesContract?: true },
   { checksContract = true }: JourneyFile,
@@ -139,15 +142,15 @@ export function repeatInWords(effect: RepeatEffect): string {
 }
 
 /**
- * Fewer uses of a route are safe, and more run again. Only the numbers count, because tests may add a use, drop one, or
- * change their order. Undefined: that use was not tested.
+ * Whether fewer uses of a route handle a duplicate safely than before, and more run again.
+ * Only counts are compared, because tests may add, drop, or reorder uses. An undefined entry was not tested.
  */
 export function lostSafety(was: readonly RepeatEffect[], now: readonly (RepeatEffect | undefined)[]): boolean {
   const again = (all: typeof now): number => all.filter((one) => one === "runs-again").length;
   return again(now) > again(was) && now.length - again(now) < was.filter(isSafeRepeat).length;
 }
 
-/** People write a parameter as `:orderId`, `{id}`, `<id>`, or `*`. */
+/** Normalises a route for comparison, because people write a parameter as `:orderId`, `{id}`, `<id>`, or `*`. */
 export function plainRoute(route: string): string {
   return route
     .trim()
@@ -162,9 +165,9 @@ const upload = z.strictObject({ field: z.string(), name: z.string(), type: z.str
 
 const savedStep = z.strictObject({
   request: setupRequest,
-  /** With these, even with none, the form is sent as multipart/form-data. */
+  /** The files to upload. If the list is present, even empty, the form is sent as multipart/form-data. */
   uploads: z.array(upload).optional(),
-  /** The dates of the request move by the time that has passed since. */
+  /** When the request was recorded. On replay, its dates shift by the time that has passed since. */
   recordedAt: z
     .string()
     .refine(
@@ -172,11 +175,11 @@ const savedStep = z.strictObject({
       "expected a time such as 2026-03-01T10:00:00Z",
     )
     .optional(),
-  /** Each play signs the request again. */
+  /** How to compute a fresh signature each time that the request is sent. */
   sign: signSchema.optional(),
-  /** Each client has its own cookies. Default: 1. */
+  /** The number of the client that sends the request. Each client has its own cookies. Default: 1. */
   client: z.int().min(1).optional(),
-  /** Default: any success. */
+  /** The expected status. Default: any success. */
   status: z.int().min(200).max(599).optional(),
   /** The path to which the response redirects, with `{id}` for each id. */
   redirect: z.string().min(1).optional(),
