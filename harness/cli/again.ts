@@ -54,16 +54,16 @@ export function againCommand(): Command {
   return addEnvironmentOptions(command)
     .option(
       "--times <number>",
-      "how many times to replay each failure; it stops at the first repeat that fails",
+      "the most replays of each failure",
       upTo(TIMES_MAX),
       TIMES,
     )
     .option(
       "--keep [violation]",
-      "set up one failure, leave the service running, and print curl lines that continue it",
+      "keep one failure's service running, and print curl commands",
     )
-    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
-    .option("--header <line>", "for runs with --url: their headers again, 'name: value' (repeatable)", collect)
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
+    .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
     .action(async (target: string | undefined, given: Options) => {
       const options = { ...given, hasTimes: command.getOptionValueSource("times") !== "default" };
       process.exitCode = await (options.keep === undefined ? replayOpen : keepOpen)(target, options);

@@ -29,10 +29,10 @@ interface Options {
 
 export function checkCommand(): Command {
   return new Command("check")
-    .argument("<history>", "a history.ndjson of an earlier run, or its report folder for all its parts")
-    .option("--known <file>", "also accept the failures in this report.json or known file (repeatable)", collect)
-    .option("--json", "print report.json instead of the readable report")
-    .option("--report-dir <path>", "also write the reports to this folder", folderPath)
+    .argument("<history>", "a history.ndjson, or its report folder for all parts")
+    .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
+    .option("--json", "print the result as JSON")
+    .option("--report-dir <path>", "the report folder (default: none)", folderPath)
     .action(check);
 }
 

@@ -20,7 +20,7 @@ const LAST_REPORT = join("reports", "latest", "report.json");
 
 export function contractCommand(): Command {
   return new Command("contract")
-    .argument("<target>", "a target file, or a folder with a target.yaml")
+    .argument("<target>", "a target file, or its folder")
     .option("--markdown", "print Markdown, which is the only format")
     .option(
       "--report <path>",

@@ -23,9 +23,9 @@ interface Options extends EnvironmentChoices {
 }
 
 export function detectCommand(): Command {
-  return addDatabaseOption(new Command("detect").argument("<target>", "a target file, or a folder with a target.yaml"))
-    .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
-    .option("--json", "print JSON")
+  return addDatabaseOption(new Command("detect").argument("<target>", "a target file, or its folder"))
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
+    .option("--json", "print the result as JSON")
     .action(async (path: string, options: Options) => {
       process.exitCode = await detect(path, options);
     });

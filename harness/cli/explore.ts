@@ -22,16 +22,16 @@ interface Options extends ExploreChoices {
 export function exploreCommand(): Command {
   const command = new Command("explore").argument(
     "[target]",
-    "a target file, or a folder with a target.yaml (default: the reference target)",
+    "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
   );
-  return addShardOptions(addEnvironmentOptions(command), "the interleavings")
+  return addShardOptions(addEnvironmentOptions(command))
     .option(
       "--budget <time>",
-      "how long the whole command may take, such as 20s or 5m (default: 20s, and up to 3m more to run every interleaving with at most one switch)",
+      "the time limit (default: 20s, and up to 3m more for the simplest interleavings)",
       durationMs,
     )
-    .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
-    .option("--json", "print report.json instead of the readable report")
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")
+    .option("--json", "print the result as JSON")
     .action(explore);
 }
 

@@ -23,16 +23,16 @@ interface Options extends FuzzChoices {
 export function fuzzCommand(): Command {
   const command = new Command("fuzz").argument(
     "[target]",
-    "a target file, or a folder with a target.yaml (default: the reference target)",
+    "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
   );
-  return addShardOptions(addEnvironmentOptions(command), "the search")
+  return addShardOptions(addEnvironmentOptions(command))
     .option(
       "--budget <time>",
-      "how long to search, such as 30s or 10m; shrinking can add a minute (default: 2m)",
+      "how long to search; shrinking can add a minute (default: 2m)",
       durationMs,
     )
-    .option("--route <text>", "test only this route, such as 'POST /orders/:id/ship' or /ship (repeatable)", collect)
-    .option("--seed <number>", "seed for the sequences (default: a new one, which the report names)", upTo(SEED_MAX, 0))
+    .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
+    .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option(
       "--concurrency <number>",
       "run at most this many sequences at once (default: up to 24)",
@@ -40,12 +40,12 @@ export function fuzzCommand(): Command {
     )
     .option(
       "--timeout <time>",
-      "how long a request waits for its response (default: as in run)",
+      "how long to wait for a response (default: 10s, more for a slow service)",
       upToMs(TIMEOUT_MS_MAX),
     )
-    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
-    .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
-    .option("--json", "print report.json instead of the readable report")
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")
+    .option("--json", "print the result as JSON")
     .action(fuzz);
 }
 

@@ -20,18 +20,18 @@ export function initCommand(): Command {
   const command = new Command("init")
     .argument(
       "[source...]",
-      "default: the project in this folder. Or an OpenAPI document, a HAR file, a Postman collection with its environment, an .http file, a URL, a webhook payload, or -- and a whole curl command. A partial target file may stand before it, or alone",
+      "an OpenAPI, HAR, Postman, or .http file, a URL, a webhook payload, or -- and a curl command. A partial target file may come first (default: the project in this folder)",
     )
-    .option("--run", "go on with a quick run of the new file, and exit with its verdict");
+    .option("--run", "also do a quick run, and exit with its verdict");
   return addInitOptions(command)
-    .option("--seed <number>", "with --run: seed for all random choices (default: a new one)", upTo(SEED_MAX, 0))
+    .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option(
       "--budget <time>",
-      "with --run: end the run this long after init has written the file, such as 5m",
+      "limit the run to this time, such as 5m",
       budgetOf,
     )
-    .option("--bail", "with --run: end the run at the first failure")
-    .option("--report-dir <path>", "with --run: the folder for the reports (default: reports/latest)", folderPath)
+    .option("--bail", "stop at the first failure")
+    .option("--report-dir <path>", "the report folder (default: reports/latest)", folderPath)
     .action((words: readonly string[], options: Options) => (options.run ? initAndRun : initAlone)(words, options));
 }
 

@@ -19,7 +19,7 @@ export function knownCommand(): Command {
       "[reports...]",
       `the report.json of one or more runs, or files that this command printed (default: ${LATEST_REPORT})`,
     )
-    .option("--save", "write the file beside the target file, and name it there; keeps notes and what was not tested")
+    .option("--save", "update the target's known.json; notes and untested entries stay")
     .action(known);
 }
 

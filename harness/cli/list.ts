@@ -40,7 +40,7 @@ type Kind = keyof typeof KINDS;
 export function listCommand(): Command {
   return new Command("list")
     .addArgument(new Argument("[kind]", "list only this kind").choices(Object.keys(KINDS)))
-    .option("--json", "print JSON")
+    .option("--json", "print the result as JSON")
     .action(async (kind: Kind | undefined, { json }: { readonly json?: boolean }) => {
       const kinds = kind === undefined ? (Object.keys(KINDS) as Kind[]) : [kind];
       const lists = await Promise.all(kinds.map(async (name) => [name, await KINDS[name]()] as const));

@@ -23,13 +23,13 @@ interface Options extends MergeChoices {
 
 export function mergeCommand(): Command {
   return new Command("merge")
-    .argument("<folders...>", "the report folders of the shards, or folders that contain them")
-    .option("--known <file>", "also accept the failures in this file, beside those of the shards (repeatable)", collect)
-    .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
-    .option("--baseline <load.json>", "for a load: show the change from this earlier load")
-    .option("--report-dir <path>", "the folder for the merged reports", folderPath, "reports/merged")
-    .option("--json", "print report.json or load.json instead of the readable report")
-    .option("--open", "open the merged report in the browser")
+    .argument("<folders...>", "the shards' report folders, or their parents")
+    .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
+    .option("--fail-on-limits", "also fail on the target file's documented limits")
+    .option("--baseline <load.json>", "compare with this earlier load")
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/merged")
+    .option("--json", "print the result as JSON")
+    .option("--open", "open the report in the browser")
     .action(async (folders: readonly string[], options: Options) => {
       const shards = await findShards(folders);
       await (shards[0].mark.command === "load" ? printLoads : printRuns)(shards, options);

@@ -36,10 +36,10 @@ export function replayCommand(): Command {
     .argument("<violation>", "the id of a violation in it, such as at-most-one-effect.1");
   return addEnvironmentOptions(command)
     .option("--times <number>", `how many times to run it (default: ${TIMES}, or 1 for a journey)`, upTo(TIMES_MAX))
-    .option("--report-dir <path>", "a folder for each run's history and reports", folderPath, "reports/latest/replay")
-    .option("--json", "print JSON")
-    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
-    .option("--header <line>", "for a run with --url: its headers again, 'name: value' (repeatable)", collect)
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/replay")
+    .option("--json", "print the result as JSON")
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
+    .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
     .option("--url <url>", "for a run with --url: where the service is now (repeatable)", several)
     .option("--body <text>", "for a run with --url: its body again, if it contained a secret")
     .action(async (path: string, id: string, options: Given) => {

@@ -20,8 +20,8 @@ interface Options {
 
 export function reportCommand(): Command {
   return new Command("report")
-    .argument("[history]", "a history.ndjson of an earlier run, or its folder (default: open the last report)")
-    .option("--report-dir <path>", "the folder for report.html (default: the folder of the history)", folderPath)
+    .argument("[history]", "a history.ndjson, or its report folder (default: open the last report)")
+    .option("--report-dir <path>", "the report folder (default: that of the history)", folderPath)
     .option("--open", "open the report in the browser")
     .option("--no-open", "only print the path of the last report")
     .action(async (path: string | undefined, { reportDir, open }: Options) => {

@@ -37,33 +37,33 @@ interface Options extends RunChoices, DirectOptions {
 export function runCommand(): Command {
   const command = new Command("run").argument(
     "[target]",
-    "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
+    "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
   );
-  addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
-    .option("--route <text>", "test only this route, such as 'POST /orders/:id/ship' or /ship (repeatable)", collect)
-    .option("--update-routes", "save what a repeat does on each route of the journeys; keeps comments and answers")
-    .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
-    .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
-    .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
-    .option("--bail", "end the run at the first failure, and write its reports")
-    .option("--no-minimise", "after a failure, do not search for the fewest steps that still fail")
+  addShardOptions(addEnvironmentOptions(addSizeOptions(command)))
+    .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
+    .option("--update-routes", "update the snapshot of how each route handles a repeat")
+    .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
+    .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
+    .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
+    .option("--bail", "stop at the first failure")
+    .option("--no-minimise", "do not shrink a failure to its fewest steps")
     .addOption(new Option("--no-minimize").hideHelp())
-    .option("--known <file>", "also accept the failures in this report.json or known file (repeatable)", collect)
-    .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")
+    .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
+    .option("--dry-run", "print the planned requests and faults, and send nothing")
     .option(
       "--keep",
-      "after a failure, leave the databases and replicas running until Ctrl-C, and print how to connect",
+      "after a failure, keep the service and databases running until Ctrl-C",
     )
-    .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")
     .option(
       "--timeout <time>",
       "how long to wait for a response (default: 10s, more for a slow service)",
       upToMs(TIMEOUT_MS_MAX),
     )
-    .option("--json", "print report.json instead of the readable report")
-    .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
-    .option("--open", "open report.html in the browser when the run has ended")
-    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several);
+    .option("--json", "print the result as JSON")
+    .option("--fail-on-limits", "also fail on the target file's documented limits")
+    .option("--open", "open the report in the browser")
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
   return addUrlOptions(command).action(async (path: string | undefined, options: Options) =>
     runAndPrint(await partsAt(path, options), path, options),
   );

@@ -50,44 +50,44 @@ export const SQLITE = "sqlite://";
 
 export function addInitOptions(command: Command): Command {
   return command
-    .option("--request <line>", "the request of an operation, such as 'POST /orders' (repeatable)", collect)
-    .option("--body <text>", "its body as JSON or as a form, or @file")
-    .option("--header <line>", "a header of the request, such as 'authorization: Bearer …' (repeatable)", collect)
+    .option("--request <line>", "a request to test, such as 'POST /orders' (repeatable)", collect)
+    .option("--body <text>", "the request body: JSON, a form, or @file")
+    .option("--header <line>", "a request header, such as 'authorization: Bearer …' (repeatable)", collect)
     .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
-    .option("--key-field <pointer>", "the field of the body that carries the key, such as /request_id")
-    .option("--webhook <file>", "the saved JSON payload of a webhook; --request names its route (repeatable)", collect)
+    .option("--key-field <pointer>", "the body field that carries the key, such as /request_id")
+    .option("--webhook <file>", "a webhook's JSON payload; --request names its route (repeatable)", collect)
     .option(
       "--record",
-      "start the service behind a proxy, and save the requests that you send until Enter as a journey",
+      "record the requests that you send until you press Enter",
     )
     .addOption(
       new Option(
         "--record-command <command>",
-        "your test, which sends its requests to $IDEMPROOF_URL, or your suite of in-process tests. It becomes a journey",
+        "record a test that calls $IDEMPROOF_URL, or an in-process test suite",
       ).implies({ record: true }),
     )
     .addOption(
       new Option(
         "--record-port <port>",
-        "the port to record at, if your test or front end has a fixed one (default: a free one)",
+        "the fixed port that your test or front end calls",
       ).implies({ record: true }),
     )
-    .option("--record-variable <name>", "the variable from which your test reads the URL, such as BASE_URL")
-    .option("--operations", "write operations instead of a journey, such as for a contract")
-    .option("--recorded-host <host>", "the host of your service in a file with traffic (default: the likeliest)")
+    .option("--record-variable <name>", "the variable from which your test reads the URL")
+    .option("--operations", "write operations instead of a journey")
+    .option("--recorded-host <host>", "your service's host in a recording (default: detected)")
     .option(
       "--start <command>",
-      "how to start the service; PORT and DATABASE_URL are set, and the other steps that init finds stay (default: from the project)",
+      "the start command, which gets PORT and DATABASE_URL (default: detected)",
     )
-    .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
-    .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
-    .option("--migrate <command>", "the migration, which runs once before the service starts")
-    .option("--prepare <command>", "what to run in each environment, after the migration")
-    .option("--worker <command>", "a process that runs beside the service (repeatable)", collect)
-    .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
+    .option("--compose <file>", "start everything from this compose file (repeatable)", collect)
+    .option("--service <name>", "the compose service to test (default: detected)")
+    .option("--migrate <command>", "run this migration once, before the start")
+    .option("--prepare <command>", "run this in each environment, after the migration")
+    .option("--worker <command>", "run this process beside the service (repeatable)", collect)
+    .option("--ready <line>", "the health check, such as 'GET /health' (default: detected)")
     .option(
       "--ready-timeout <time>",
-      "how long a start may take, such as 5m; one that makes progress gets more (default: 2m)",
+      "the start's time limit, which progress extends (default: 2m)",
     )
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
     .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)
@@ -96,29 +96,29 @@ export function addInitOptions(command: Command): Command {
       "a service that yours calls: stripe, smtp, another name, or name=<URL of a mock> (repeatable)",
       collect,
     )
-    .option("--url <url>", "a service that runs already, instead of --start (repeatable)", several)
+    .option("--url <url>", "the URL of a running service (repeatable, one per replica)", several)
     .option(
       "--database <where>",
       "with --url: the URL of the service's PostgreSQL or MySQL. With --start: Idemproof's PostgreSQL, as for run. With both: sqlite://<path>",
     )
     .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
-    .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option(
       "--allow <address>",
-      "let the service in the sandbox use this too, such as localhost:9080 or ./test.db (repeatable)",
+      "let the sandboxed service use this host:port or file (repeatable)",
       collect,
     )
-    .option("--skip-database-check", "the service has no database, or connects only at its first request")
+    .option("--skip-database-check", "accept a service that starts without a database connection")
     .option(
       "--skip-address-check",
-      "where no sandbox protects the servers and files that the project names, start anyway",
+      "start even if no sandbox protects your own servers and files",
     )
     .option(
       "--ci",
-      "also write a workflow for GitHub Actions and lines of .gitignore. If the target file exists: only the workflow",
+      "write a GitHub Actions workflow; an existing target file stays",
     )
-    .option("--yes", "accept the proposals, start the service, and send the requests without asking")
-    .option("--json", "print JSON");
+    .option("--yes", "start the service and send requests without asking")
+    .option("--json", "print the result as JSON");
 }
 
 /** Refuses options that contradict each other, or would have no effect. */

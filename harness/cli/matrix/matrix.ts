@@ -46,21 +46,21 @@ const WORST_FIRST = [exitCodes.violated, exitCodes.usage, exitCodes.inconclusive
 export function matrixCommand(): Command {
   const command = new Command("matrix").argument(
     "<targets...>",
-    "target files, folders with a target.yaml, or names from `idemproof list targets`",
+    "the targets to compare",
   );
   return addEnvironmentOptions(addSizeOptions(command))
-    .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
-    .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
+    .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
+    .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
     .option(
       "--timeout <time>",
       "how long to wait for a response; a bare number is milliseconds",
       upToMs(600_000),
       10_000,
     )
-    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
-    .option("--resume", "keep the finished runs in the report folder whose target file and options are unchanged")
-    .option("--report-dir <path>", "the folder for the matrix and each run", folderPath, "reports/latest/matrix")
-    .option("--json", "print matrix.json instead of the table")
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
+    .option("--resume", "reuse finished runs whose target file and options are unchanged")
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/matrix")
+    .option("--json", "print the result as JSON")
     .action(async (paths: readonly string[], options: Options) => {
       process.exitCode = await runMatrix(paths, options);
     });

@@ -7,7 +7,7 @@ import type { Backend } from "../../environment/backend.ts";
 export function addEnvironmentOptions(command: Command): Command {
   return addDatabaseOption(command).option(
     "--toxiproxy <where>",
-    "which Toxiproxy to use: embedded (default), container, or the URL of one on this machine",
+    "which Toxiproxy to use: embedded (default), container, or a local URL",
     backendFor("toxiproxy"),
   );
 }
@@ -16,12 +16,12 @@ export function addDatabaseOption(command: Command): Command {
   return command
     .option(
       "--database <where>",
-      "which PostgreSQL to use: embedded (default), container, or the URL of a server, where each run creates its own database",
+      "where a run creates its PostgreSQL database: embedded (default), container, or a server's URL",
       backendFor("database"),
     )
     .option(
       "--skip-address-check",
-      "where no sandbox protects the servers and files that the project names, start anyway",
+      "start even if no sandbox protects your own servers and files",
     );
 }
 

@@ -6,23 +6,23 @@ import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../.
 /** `quickScenarios` says which scenarios a quick run includes. */
 export function addSizeOptions(
   command: Command,
-  quickScenarios = "only the main cases of the long scenarios",
+  quickScenarios = "only the main cases",
 ): Command {
   return command
     .option(
       "--seed <number>",
-      "seed for all random choices, to repeat a run (default: a new one, which the report names)",
+      "the random seed, to repeat a run (default: a new one)",
       upTo(SEED_MAX, 0),
     )
-    .option("--quick", `${ROUNDS.quick} rounds instead of ${ROUNDS.usual}, and ${quickScenarios}`)
+    .option("--quick", `run ${quickScenarios}, with ${ROUNDS.quick} rounds instead of ${ROUNDS.usual}`)
     .option(
       "--rounds <number>",
-      `how many times each race is repeated (default: up to ${ROUNDS.usual})`,
+      `how often to repeat each race (default: up to ${ROUNDS.usual})`,
       upTo(ROUNDS_MAX),
     )
     .option(
       "--concurrency <number>",
-      `the most requests that a scenario sends at once (default: bursts of up to ${CONCURRENCY})`,
+      `the most requests sent at once (default: up to ${CONCURRENCY})`,
       upTo(CONCURRENCY_MAX, 2),
     );
 }

@@ -4,7 +4,7 @@ import { addShardOptions } from "./shard.ts";
 
 function parsed(...args: string[]) {
   const command = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
-  return addShardOptions(command, "the work").parse(args, { from: "user" }).opts();
+  return addShardOptions(command).parse(args, { from: "user" }).opts();
 }
 
 test("--shard counts from 1", () => {

@@ -2,13 +2,12 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { EXPECTED_SHARD, type Shard, shardIn } from "../../model/run/shard.ts";
 
-/** `work` is what the shards divide, such as "the scenarios". */
-export function addShardOptions(command: Command, work: string): Command {
+export function addShardOptions(command: Command): Command {
   return command
-    .option("--shard <i/n>", `run part i of n of ${work}; \`idemproof merge\` joins the folders`, shardOf)
+    .option("--shard <i/n>", "run part i of n; `idemproof merge` joins the reports", shardOf)
     .option(
       "--run-name <text>",
-      "with --shard: a name that all shards of this run share, such as the id of the CI run. It sets the default seed",
+      "a name that all shards share; it sets the default seed",
       runNameOf,
     );
 }

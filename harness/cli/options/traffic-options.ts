@@ -9,14 +9,14 @@ export interface TrafficOptions extends DirectOptions {
 
 /** These have another default than in a run. */
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
-  contract: "with --url: the contract that the service must keep (default: neutral, which checks only for harm)",
-  outcome: "with --url: a field that a mismatch may change, such as /amount (default: send no mismatch)",
+  contract: "the API's idempotency contract, from `idemproof list contracts` (default: neutral)",
+  outcome: "the field to change in mismatched requests, such as /amount (default: send none)",
 };
 
 export function addTrafficOptions(command: Command): Command {
   for (const option of addUrlOptions(command).options)
     option.description = DESCRIPTIONS[option.name()] ?? option.description;
-  return command.option("--dry-run", "with --url: send nothing, and say how many requests and objects that would cost");
+  return command.option("--dry-run", "with --url: count the planned requests and objects, and send nothing");
 }
 
 /** Only a run can name the contract that fits best. Here, promises that the service never made would hide its figures. */

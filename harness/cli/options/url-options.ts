@@ -12,24 +12,24 @@ export function addUrlOptions(command: Command): Command {
   return command
     .option(
       "--url <url>",
-      "test a running service without a target file (repeatable, one URL for each replica)",
+      "the URL of a running service (repeatable, one per replica)",
       several,
     )
     .option("--curl <command>", "a curl command, or @file, instead of --url, --request, --body, and --header")
-    .option("--request <line>", "with --url: method and path, such as 'POST /orders'")
-    .option("--body <text>", "with --url: the body, such as JSON or a form, or @file to read it from a file")
-    .option("--header <line>", "with --url: a header that identifies the user, 'name: value' (repeatable)", collect)
-    .option("--success <status>", "with --url: statuses that acknowledge the operation (default: 200,201,202)", several)
+    .option("--request <line>", "the request to send to --url, such as 'POST /orders'")
+    .option("--body <text>", "the request body: JSON, a form, or @file")
+    .option("--header <line>", "a request header, such as 'authorization: Bearer …' (repeatable)", collect)
+    .option("--success <status>", "the statuses that mean success (default: 200,201,202)", several)
     .option(
       "--outcome <pointer>",
-      "with --url: fields in which another value makes another request, such as /amount, or none (repeatable; default: found by experiment)",
+      "a field that a retry must not change, such as /amount, or none (repeatable) (default: detected)",
       several,
     )
     .option(
       "--contract <id>",
-      "with --url: the contract that the service must keep; neutral checks only for harm (default: strict, and the report names the best fit)",
+      "the API's idempotency contract, from `idemproof list contracts` (default: strict)",
     )
-    .option("--effects <line>", "with --url: the list that shows what the request creates, such as 'GET /orders'")
-    .option("--rate-limit <rate>", "the rate limit of a running service, such as 25/s, 100/m, or 1000/h")
-    .option("--max-objects <number>", "with --url: create at most this many objects", upTo(OBJECTS_MAX, OBJECTS_MIN));
+    .option("--effects <line>", "a request that lists the created objects, such as 'GET /orders'")
+    .option("--rate-limit <rate>", "the service's rate limit, such as 25/s, 100/m, or 1000/h")
+    .option("--max-objects <number>", "create at most this many objects at --url", upTo(OBJECTS_MAX, OBJECTS_MIN));
 }

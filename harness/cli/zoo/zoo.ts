@@ -36,15 +36,15 @@ const CLIENTS_AT_ONCE = 3;
 export function zooCommand(): Command {
   const command = new Command("zoo");
   return addEnvironmentOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
-    .option("--target <id>", "run only these targets (repeatable, or separated by commas)", several)
+    .option("--target <id>", "run only these targets (repeatable, or comma-separated)", several)
     .option(
       "--seeds <number>",
-      "run each target with this many seeds, and print how often it was caught (the first one is --seed)",
+      "run each target with this many seeds, starting at --seed",
       upTo(SEEDS_MAX),
     )
     .addOption(new Option("--clients", "run the broken and the correct clients instead").conflicts("seeds"))
-    .option("--report-dir <path>", "a folder for each target's history and reports", folderPath, "reports/latest/zoo")
-    .option("--json", "print JSON")
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/zoo")
+    .option("--json", "print the result as JSON")
     .action(async (options: Options) => {
       process.exitCode = await (options.clients ? runClients(options) : runZoo(options));
     });

@@ -1,40 +1,79 @@
-/** The reference of the command line, made from what `--help` prints. */
-import { type Command, Help } from "commander";
+/** The reference of the command line, made from what `--help` prints. It describes a shared option once. */
+import type { Command } from "commander";
 import { COMMANDS } from "../../cli/commands.ts";
+import { withGroupedHelp } from "../../cli/help/grouped-help.ts";
+import { grouped } from "../../core/grouped.ts";
 import { code, sentence, table, text } from "./markdown.ts";
 
 const INTRODUCTION = `\`npx idemproof <command> --help\` prints the same. [Commands](commands.md) has examples, and the forms of times and routes.`;
 
 interface Entry {
+  /** Such as `--seed`, or the name of an argument. */
+  readonly name: string;
+  /** Such as `--seed <number>`. */
   readonly term: string;
   readonly meaning: string;
+  /** Such as ` (default: 10s)`, or empty. Commands that share an option may give it different defaults. */
+  readonly defaultText: string;
 }
 
 export async function optionsPage(): Promise<string> {
-  const meanings = new Map<string, string>();
-  const sections = ["# All commands and options", INTRODUCTION];
-  for (const { name, description, load } of COMMANDS) {
-    const entries = entriesOf(await load());
-    const repeated = entries.filter(({ term, meaning }) => meanings.get(term) === meaning);
-    const rows = entries
-      .filter((one) => !repeated.includes(one))
-      .map(({ term, meaning }) => [code(term), text(meaning)]);
-    sections.push(`## ${code(name)}`, sentence(description.replace(/^./, (first) => first.toUpperCase())));
-    if (rows.length > 0) sections.push(table(["argument or option", "meaning"], rows));
-    if (repeated.length > 0)
-      sections.push(
-        `As last described above: ${repeated.map(({ term }) => code(term.replace(/ <.*/, ""))).join(", ")}.`,
-      );
-    for (const { term, meaning } of entries) meanings.set(term, meaning);
-  }
-  return sections.join("\n\n");
+  const commands = await Promise.all(COMMANDS.map(async (one) => ({ ...one, entries: entriesOf(await one.load()) })));
+  const shared = sharedAmong(commands.flatMap(({ entries }) => entries));
+  return [
+    "# All commands and options",
+    INTRODUCTION,
+    "## Shared options",
+    "Each command below lists the ones that it takes.",
+    tableOf(shared),
+    ...commands.flatMap(({ name, description, entries }) => [
+      `## ${code(name)}`,
+      sentence(description.replace(/^./, (first) => first.toUpperCase())),
+      ...paragraphsOf(entries, shared),
+    ]),
+  ].join("\n\n");
 }
 
 function entriesOf(command: Command): readonly Entry[] {
-  const help = new Help();
-  const options = command.options.filter(({ hidden }) => !hidden);
+  const help = withGroupedHelp(command).createHelp();
+  const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
   return [
-    ...help.visibleArguments(command).map((one) => ({ term: one.name(), meaning: help.argumentDescription(one) })),
-    ...options.map((one) => ({ term: one.flags, meaning: help.optionDescription(one) })),
+    ...help.visibleArguments(command).map((one) => entryOf(one.name(), help.argumentDescription(one))),
+    ...options.map((one) => entryOf(one.flags, help.optionDescription(one))),
   ];
+}
+
+function entryOf(term: string, description: string): Entry {
+  const [meaning = "", defaultText = ""] = description.split(/(?= \(default: [^(]*$)/);
+  return { name: term.replace(/ .*/, ""), term, meaning, defaultText: defaultText.replaceAll('"', "") };
+}
+
+/** For each name, its most common meaning and default, if several commands have that meaning. */
+function sharedAmong(entries: readonly Entry[]): readonly Entry[] {
+  const shared = [...grouped(entries, ({ name }) => name).values()].flatMap((named) => {
+    const alike = mostCommon(named, "meaning");
+    return alike.length > 1 ? mostCommon(alike, "defaultText").slice(0, 1) : [];
+  });
+  return shared.sort((one, other) => one.name.localeCompare(other.name, "en"));
+}
+
+function mostCommon(entries: readonly Entry[], field: keyof Entry): readonly Entry[] {
+  return [...grouped(entries, (one) => one[field]).values()].sort((one, other) => other.length - one.length)[0] ?? [];
+}
+
+function paragraphsOf(entries: readonly Entry[], shared: readonly Entry[]): readonly string[] {
+  const sharedOf = ({ name, meaning }: Entry) => shared.find((one) => one.name === name && one.meaning === meaning);
+  const own = entries.filter((one) => !sharedOf(one));
+  const names = entries.filter(sharedOf).map((one) => {
+    const hasOwnDefault = one.defaultText !== sharedOf(one)?.defaultText;
+    return code(one.name) + (hasOwnDefault ? text(one.defaultText || " (no default)") : "");
+  });
+  return [
+    ...(own.length > 0 ? [tableOf(own)] : []),
+    ...(names.length > 0 ? [`[Shared](#shared-options): ${names.join(", ")}.`] : []),
+  ];
+}
+
+function tableOf(entries: readonly Entry[]): string {
+  return table(["name", "meaning"], entries.map(({ term, meaning, defaultText }) => [code(term), text(meaning + defaultText)]));
 }
