@@ -26,11 +26,7 @@ export function fuzzCommand(): Command {
     "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
   );
   return addShardOptions(addEnvironmentOptions(command))
-    .option(
-      "--budget <time>",
-      "how long to search; shrinking can add a minute (default: 2m)",
-      durationMs,
-    )
+    .option("--budget <time>", "how long to search; shrinking can add a minute (default: 2m)", durationMs)
     .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option(

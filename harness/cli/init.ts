@@ -25,11 +25,7 @@ export function initCommand(): Command {
     .option("--run", "also do a quick run, and exit with its verdict");
   return addInitOptions(command)
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
-    .option(
-      "--budget <time>",
-      "limit the run to this time, such as 5m",
-      budgetOf,
-    )
+    .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
     .option("--bail", "stop at the first failure")
     .option("--report-dir <path>", "the report folder (default: reports/latest)", folderPath)
     .action((words: readonly string[], options: Options) => (options.run ? initAndRun : initAlone)(words, options));

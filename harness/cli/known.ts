@@ -15,10 +15,7 @@ export const LATEST_REPORT = "reports/latest/report.json";
 
 export function knownCommand(): Command {
   return new Command("known")
-    .argument(
-      "[reports...]",
-      `the report.json of one or more runs, or files that this command printed (default: ${LATEST_REPORT})`,
-    )
+    .argument("[reports...]", `reports or known.json files (default: ${LATEST_REPORT})`)
     .option("--save", "update the target's known.json; notes and untested entries stay")
     .action(known);
 }

@@ -18,7 +18,10 @@ const program = new Command("idemproof")
 // `--` counts too.
 const given = process.argv.slice(2).find((word) => word !== "help" && word !== "--");
 for (const { name, group, usage, description, load } of COMMANDS) {
-  const command = name === given ? (await import("./help/grouped-help.ts")).withGroupedHelp(await load()) : new Command(name).usage(usage);
+  const command =
+    name === given
+      ? (await import("./help/grouped-help.ts")).withGroupedHelp(await load())
+      : new Command(name).usage(usage);
   program.addCommand(command.description(description).helpGroup(`${group}:`).exitOverride());
 }
 program.commandsGroup("Look up:").helpCommand("help [command]", "show the options of a command");

@@ -50,10 +50,7 @@ export function runCommand(): Command {
     .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")
-    .option(
-      "--keep",
-      "after a failure, keep the service and databases running until Ctrl-C",
-    )
+    .option("--keep", "after a failure, keep the service and databases running until Ctrl-C")
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")
     .option(
       "--timeout <time>",

@@ -56,10 +56,7 @@ export function addInitOptions(command: Command): Command {
     .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
     .option("--key-field <pointer>", "the body field that carries the key, such as /request_id")
     .option("--webhook <file>", "a webhook's JSON payload; --request names its route (repeatable)", collect)
-    .option(
-      "--record",
-      "record the requests that you send until you press Enter",
-    )
+    .option("--record", "record the requests that you send until you press Enter")
     .addOption(
       new Option(
         "--record-command <command>",
@@ -67,28 +64,19 @@ export function addInitOptions(command: Command): Command {
       ).implies({ record: true }),
     )
     .addOption(
-      new Option(
-        "--record-port <port>",
-        "the fixed port that your test or front end calls",
-      ).implies({ record: true }),
+      new Option("--record-port <port>", "the fixed port that your test or front end calls").implies({ record: true }),
     )
     .option("--record-variable <name>", "the variable from which your test reads the URL")
     .option("--operations", "write operations instead of a journey")
     .option("--recorded-host <host>", "your service's host in a recording (default: detected)")
-    .option(
-      "--start <command>",
-      "the start command, which gets PORT and DATABASE_URL (default: detected)",
-    )
+    .option("--start <command>", "the start command, which gets PORT and DATABASE_URL (default: detected)")
     .option("--compose <file>", "start everything from this compose file (repeatable)", collect)
     .option("--service <name>", "the compose service to test (default: detected)")
     .option("--migrate <command>", "run this migration once, before the start")
     .option("--prepare <command>", "run this in each environment, after the migration")
     .option("--worker <command>", "run this process beside the service (repeatable)", collect)
     .option("--ready <line>", "the health check, such as 'GET /health' (default: detected)")
-    .option(
-      "--ready-timeout <time>",
-      "the start's time limit, which progress extends (default: 2m)",
-    )
+    .option("--ready-timeout <time>", "how long a start may take; progress extends it (default: 2m)")
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
     .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)
     .option(
@@ -103,20 +91,10 @@ export function addInitOptions(command: Command): Command {
     )
     .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
-    .option(
-      "--allow <address>",
-      "let the sandboxed service use this host:port or file (repeatable)",
-      collect,
-    )
+    .option("--allow <address>", "let the sandboxed service use this host:port or file (repeatable)", collect)
     .option("--skip-database-check", "accept a service that starts without a database connection")
-    .option(
-      "--skip-address-check",
-      "start even if no sandbox protects your own servers and files",
-    )
-    .option(
-      "--ci",
-      "write a GitHub Actions workflow; an existing target file stays",
-    )
+    .option("--skip-address-check", "start even if no sandbox protects your own servers and files")
+    .option("--ci", "write a GitHub Actions workflow; an existing target file stays")
     .option("--yes", "start the service and send requests without asking")
     .option("--json", "print the result as JSON");
 }

@@ -82,7 +82,7 @@ test("a process id, an expiring key, and a short link cost no route, and races c
   const { output, stderr, results, routes } = await run("/visits /rooms /confirm");
   expect(results, output).toEqual({ "POST /visits": "pass", "POST /rooms": "pass", "POST /confirm": "pass" });
   expect(routes[0]?.notCompared).toEqual(["changes.process"]);
-  expect(output).toMatch(/only some equal plays write these keys, which expire: \S*prices/);
+  expect(output).toMatch(/only some of several equal requests write these keys, which expire: \S*prices/);
   expect(output).not.toContain("only on the replica that was recorded");
   expect(stderr.lastIndexOf("races on two objects: "), output).toBeLessThan(stderr.indexOf("errors: "));
 }, 240_000);

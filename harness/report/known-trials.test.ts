@@ -19,7 +19,7 @@ const TABLES = ["orders", "mails"];
 
 /** A clean request adds a row to each table. This trial adds a second one to those that are `doubled`. */
 function played(identity: TrialIdentity, doubled: readonly string[] = ["orders"], route = PAY): RouteSketch {
-  const changes = { once: TABLES.map((one) => row(one)), found: [...TABLES, ...doubled].map((one) => row(one)) };
+  const changes = { once: TABLES.map((one) => row(one)), actual: [...TABLES, ...doubled].map((one) => row(one)) };
   return { route, changes, end: { identity }, trial: { kind: identity === REPEAT ? "repeat" : "interleaving" } };
 }
 

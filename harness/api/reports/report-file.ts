@@ -4,10 +4,12 @@ import { readFile, stat } from "node:fs/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
+import { warn } from "../../core/warning.ts";
 import { type KnownFile, knownFileSchema } from "../../report/known-file.ts";
 import { upToDate } from "../../report/older-report.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
 import { editedJson } from "../../target-file/text/json-file.ts";
+import { hiddenCharactersIn } from "./hidden-characters.ts";
 
 /** A report lists only a few violations of each invariant, so a larger file is something else. */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
@@ -23,6 +25,7 @@ export async function readKnown(path: string): Promise<Report | KnownFile> {
   const value = parseJson(text);
   const isShort = isMap(value) ? "failures" in value : value === undefined && /"failures"\s*:/.test(text);
   if (!isShort) return reportIn(path, jsonIn(path, text));
+  for (const warning of hiddenCharactersIn(text)) warn(`${path}:${warning}`);
   const file = editedJson(text, knownFileSchema);
   if ("value" in file) return file.value;
   const advice = "Correct it, or delete it and write it again with `idemproof known --save`";

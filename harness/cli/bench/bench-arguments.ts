@@ -52,22 +52,18 @@ export function addBenchOptions(command: Command): Command {
       seconds,
     )
     .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
-    .option(
-      "--seed <number>",
-      "seed for the order of requests and the gaps between them (default: a new one)",
-      upTo(SEED_MAX, 0),
-    )
-    .option("--operation <name>", "the operation to measure (default: the first one of each target file)")
+    .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
+    .option("--operation <name>", "the operation to measure (default: the first)")
     .addOption(
       new Option(
         "--route <route>",
-        "the route of a journey to measure, such as 'POST /orders' (default without operations: each one with a key)",
+        "the journey's route to measure (default without operations: each with a key)",
       ).conflicts(["operation", "expired"]),
     )
-    .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
+    .option("--aa", "run an A/A test, which must show no difference")
     .option(
       "--lateness <time>",
-      "how far Idemproof may fall behind its schedule, at p99; a bare number is milliseconds (default: little beside the measured figures)",
+      "how late requests may be sent, at p99; a bare number is milliseconds (default: relative to the measured latency)",
       upToMs(600_000),
     )
     .option(
@@ -85,14 +81,10 @@ export function addBenchOptions(command: Command): Command {
       upTo(EXPIRED_MAX),
     );
   return addDatabaseOption(addTrafficOptions(withStorage))
-    .option(
-      "--threshold <limit>",
-      "a limit such as 'first-use.p99.difference < 5ms' or 'first-use.shed < 1%' (repeatable)",
-      collect,
-    )
-    .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/bench")
-    .option("--json", "print bench.json instead of the readable report")
-    .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several);
+    .option("--threshold <limit>", "a limit such as 'first-use.p99.difference < 5ms' (repeatable)", collect)
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/bench")
+    .option("--json", "print the result as JSON")
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
 }
 
 function seconds(text: string): number {

@@ -38,10 +38,7 @@ import { remoteLoadOf } from "./remote-load.ts";
 const NEED_STORES = ["route", "expired", "volume", "retention"] as const;
 
 export function benchCommand(): Command {
-  const command = new Command("bench").argument(
-    "[targets...]",
-    "target files or names to measure side by side (default: reference)",
-  );
+  const command = new Command("bench").argument("[targets...]", "the targets to compare (default: reference)");
   return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
     process.exitCode = await benchOnce(paths, options);
   });

@@ -30,7 +30,7 @@ export type ChosenProgram = Pick<ClientRunOptions, "client" | "program" | "name"
 
 export function addServerOptions(command: Command): Command {
   return command
-    .option("--contract <id>", "what the API promises about its keys (default: strict)")
+    .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
     .option("--port <number>", "listen on this port of 127.0.0.1 (default: a free one)", upTo(65_535, 0))
     .option("--tls", "use HTTPS, with a certificate of a test authority");
 }
@@ -41,10 +41,10 @@ export function addProgramOptions(command: Command): Command {
     .argument("[words...]", "a client file, or -- and the command that starts the program, or both")
     .option("--url-variable <name>", "the variable in which the program gets the URL", variableName, URL_VARIABLE)
     .option("--only <scenario>", "run only these scenarios, after the fault-free one (repeatable)", several)
-    .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
-    .option("--known <report.json>", "fail only for violations that this earlier report lacks (repeatable)", collect)
-    .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
-    .option("--json", "print report.json instead of the readable report");
+    .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
+    .option("--known <report.json>", "accept the failures in this report (repeatable)", collect)
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")
+    .option("--json", "print the result as JSON");
 }
 
 /** `words`: the arguments before and after `--`, which Commander joins. */

@@ -25,7 +25,7 @@ export function serveCommand(): Command {
   return addServerOptions(command)
     .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", responseFaultsOf)
     .option("--delay <time>", "how long a first request is in progress, such as 500ms", upToMs(600_000, 0), 0)
-    .option("--json", "print the addresses as one line of JSON")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", ["", "Faults:", ...faults].join("\n"))
     .action(serve);
 }

@@ -27,7 +27,7 @@ export function stutterCommand(): Command {
   );
   return addProgramOptions(command)
     .option("--timeout <time>", `how long one run of the tests may take (default: ${TESTS_MINUTES}m)`, durationMs)
-    .option("--allow-host <host>", "allow an API on this host outside this machine", several)
+    .option("--allow-host <host>", "allow requests to this remote host", several)
     .action(async (words: readonly string[], options: Options) => {
       const { to, allowHost = [], timeout = TESTS_MINUTES * 60_000 } = options;
       checkHosts({ name: "the API", urls: [to.href] }, allowHost);

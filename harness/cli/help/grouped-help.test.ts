@@ -16,14 +16,20 @@ test("the help of run begins with the everyday options, and ends with three exam
 test.each(COMMANDS)("the help of $name has each option once, in short lists", async ({ name, load }) => {
   const command = withGroupedHelp(await load());
   const flags = command.options.flatMap(({ long, hidden }) => (hidden ? [] : long));
-  const lists = command.helpInformation().split("\n\n").map((text) => text.match(/(?<=^ {2})--[\w-]+/gm) ?? []);
+  const lists = command
+    .helpInformation()
+    .split("\n\n")
+    .map((text) => text.match(/(?<=^ {2})--[\w-]+/gm) ?? []);
   expect(lists.flat().sort()).toEqual(flags.sort());
   expect(lists.filter(({ length }) => length > LIST_LENGTH_MAX)).toEqual([]);
   expect(flags).toEqual(expect.arrayContaining(Object.values(HELP_LAYOUTS[name]?.groups ?? {}).flat()));
 });
 
-test.each(Object.values(HELP_LAYOUTS).flatMap(({ examples }) => examples))("an example has valid options: %s", async (_, line) => {
-  const [name, ...words] = (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
-  const command = await COMMANDS.find((one) => one.name === name)?.load();
-  expect(command?.exitOverride().parseOptions(words).unknown).toEqual([]);
-});
+test.each(Object.values(HELP_LAYOUTS).flatMap(({ examples }) => examples))(
+  "an example has valid options: %s",
+  async (_, line) => {
+    const [name, ...words] = (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
+    const command = await COMMANDS.find((one) => one.name === name)?.load();
+    expect(command?.exitOverride().parseOptions(words).unknown).toEqual([]);
+  },
+);

@@ -8,7 +8,17 @@ export interface HelpLayout {
 
 const EVERYDAY = "Everyday options";
 const AT_URL = "A running service, without a target file";
-const URL_FLAGS = ["--url", "--request", "--body", "--header", "--curl", "--effects", "--success", "--outcome", "--contract"];
+const URL_FLAGS = [
+  "--url",
+  "--request",
+  "--body",
+  "--header",
+  "--curl",
+  "--effects",
+  "--success",
+  "--outcome",
+  "--contract",
+];
 const LIMITS = "Limits for a running service";
 const LIMIT_FLAGS = ["--allow-host", "--rate-limit", "--max-objects"];
 const ORDER = "--url http://127.0.0.1:3000 --request 'POST /orders' --body @order.json";
@@ -18,8 +28,30 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
     groups: {
       [EVERYDAY]: ["--record-command", "--run", "--yes", "--ci", "--output"],
       Recording: ["--record", "--record-port", "--record-variable", "--recorded-host"],
-      "How the service starts": ["--start", "--compose", "--service", "--migrate", "--prepare", "--worker", "--ready", "--ready-timeout", "--env", "--env-file", "--dependency", "--database", "--url"],
-      "Requests, without a recording": ["--request", "--body", "--header", "--key-header", "--key-field", "--webhook", "--operations"],
+      "How the service starts": [
+        "--start",
+        "--compose",
+        "--service",
+        "--migrate",
+        "--prepare",
+        "--worker",
+        "--ready",
+        "--ready-timeout",
+        "--env",
+        "--env-file",
+        "--dependency",
+        "--database",
+        "--url",
+      ],
+      "Requests, without a recording": [
+        "--request",
+        "--body",
+        "--header",
+        "--key-header",
+        "--key-field",
+        "--webhook",
+        "--operations",
+      ],
       "Safety checks": ["--allow-host", "--allow", "--skip-database-check", "--skip-address-check"],
       "With --run": ["--budget", "--bail", "--seed", "--report-dir"],
     },
@@ -55,7 +87,10 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
     examples: [
       ["Find the highest rate", "load target.yaml"],
       ["Look for duplicates under faults", "load target.yaml --rate 100 --faults"],
-      ["Limit the change from an earlier load", "load target.yaml --rate 100 --baseline load.json --threshold 'p99 < baseline + 10%'"],
+      [
+        "Limit the change from an earlier load",
+        "load target.yaml --rate 100 --baseline load.json --threshold 'p99 < baseline + 10%'",
+      ],
     ],
   },
   bench: {

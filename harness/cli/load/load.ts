@@ -43,30 +43,18 @@ const LEFTOVERS_MS = 2_000;
 export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
-    .argument("[target]", "a target file, or a folder with a target.yaml (default: the reference target)")
-    .option(
-      "--rate <number>",
-      "start this many operations or journeys per second (default: search for the highest rate)",
-      rateOf,
-    )
+    .argument("[target]", "a target file, its folder, or a name from `idemproof list targets` (default: reference)")
+    .option("--rate <number>", "operations or journeys per second (default: find the highest rate)", rateOf)
     .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
-    .option(
-      "--connections <number>",
-      "keep this many requests in flight, or this many users in a journey",
-      upTo(CONNECTIONS_MAX),
-    )
+    .option("--connections <number>", "concurrent requests, or concurrent users of a journey", upTo(CONNECTIONS_MAX))
     .option(
       "--duration <time>",
       "how long to send (default: 30s; 10s for --connections and for the rate that a search finds; 60s with faults)",
       durationMs,
     )
-    .option(
-      "--threshold <limit>",
-      "a limit such as 'p99 < 250ms', 'errors < 1%', 'rate > 500', or 'order: p99 < 1s' (repeatable)",
-      collect,
-    )
-    .option("--baseline <load.json>", "show the change from this earlier load; limit it with 'p99 < baseline + 10%'")
-    .option("--faults", "inject network faults and kill replicas, on a seeded schedule")
+    .option("--threshold <limit>", "a limit such as 'p99 < 250ms' or 'errors < 1%' (repeatable)", collect)
+    .option("--baseline <load.json>", "compare with this earlier load")
+    .option("--faults", "inject network faults and kill replicas")
     .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
     .option(
       "--mix <shares>",
@@ -76,28 +64,24 @@ export function loadCommand(): Command {
     .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
     .option(
       "--operation <name>",
-      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first one of the target file, those with `once`, and the groups)",
+      "the operation or journey, or a mix such as order=70,capture=30 (default: the first, those with `once`, and the groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
-    .option(
-      "--lateness <time>",
-      `how far Idemproof may fall behind its schedule, at p99, before the figures are inconclusive (default: ${latenessMs}ms)`,
-      millisecondsOf,
-    )
-    .option("--seed <number>", "seed for the traffic and the faults (default: a new one)", upTo(SEED_MAX, 0))
+    .option("--lateness <time>", `how late requests may be sent, at p99 (default: ${latenessMs}ms)`, millisecondsOf)
+    .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option(
       "--metrics-port <port>",
       "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
       upTo(65_535),
     )
-    .option("--no-watch", "do not watch tables and calls, because watching lowers the measured capacity")
-    .option("--keep-history", "keep the history of every request, however much disk that takes");
-  return addEnvironmentOptions(addShardOptions(addTrafficOptions(command), "the load"))
-    .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)
-    .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several)
-    .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/load")
-    .option("--json", "print load.json instead of the readable report")
+    .option("--no-watch", "do not watch tables and calls; watching lowers the capacity")
+    .option("--keep-history", "keep the history of every request");
+  return addEnvironmentOptions(addShardOptions(addTrafficOptions(command)))
+    .option("--start-at <time>", "when all shards start, such as 2030-01-31T12:00:00Z", startOf)
+    .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
+    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/load")
+    .option("--json", "print the result as JSON")
     .action(async (path: string | undefined, options: Options) => {
       process.exitCode = await load(path, options);
     });

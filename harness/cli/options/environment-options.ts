@@ -19,10 +19,7 @@ export function addDatabaseOption(command: Command): Command {
       "where a run creates its PostgreSQL database: embedded (default), container, or a server's URL",
       backendFor("database"),
     )
-    .option(
-      "--skip-address-check",
-      "start even if no sandbox protects your own servers and files",
-    );
+    .option("--skip-address-check", "start even if no sandbox protects your own servers and files");
 }
 
 function backendFor(server: ChosenServer): (text: string) => Backend {

@@ -4,22 +4,11 @@ import { type Command, InvalidArgumentError } from "commander";
 import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run/run-size.ts";
 
 /** `quickScenarios` says which scenarios a quick run includes. */
-export function addSizeOptions(
-  command: Command,
-  quickScenarios = "only the main cases",
-): Command {
+export function addSizeOptions(command: Command, quickScenarios = "only the main cases"): Command {
   return command
-    .option(
-      "--seed <number>",
-      "the random seed, to repeat a run (default: a new one)",
-      upTo(SEED_MAX, 0),
-    )
+    .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option("--quick", `run ${quickScenarios}, with ${ROUNDS.quick} rounds instead of ${ROUNDS.usual}`)
-    .option(
-      "--rounds <number>",
-      `how often to repeat each race (default: up to ${ROUNDS.usual})`,
-      upTo(ROUNDS_MAX),
-    )
+    .option("--rounds <number>", `how often to repeat each race (default: up to ${ROUNDS.usual})`, upTo(ROUNDS_MAX))
     .option(
       "--concurrency <number>",
       `the most requests sent at once (default: up to ${CONCURRENCY})`,

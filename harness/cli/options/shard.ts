@@ -5,11 +5,7 @@ import { EXPECTED_SHARD, type Shard, shardIn } from "../../model/run/shard.ts";
 export function addShardOptions(command: Command): Command {
   return command
     .option("--shard <i/n>", "run part i of n; `idemproof merge` joins the reports", shardOf)
-    .option(
-      "--run-name <text>",
-      "a name that all shards share; it sets the default seed",
-      runNameOf,
-    );
+    .option("--run-name <text>", "a name that all shards share; it sets the default seed", runNameOf);
 }
 
 function shardOf(text: string): Shard {

@@ -10,11 +10,7 @@ const OBJECTS_MAX = 1_000_000_000;
 
 export function addUrlOptions(command: Command): Command {
   return command
-    .option(
-      "--url <url>",
-      "the URL of a running service (repeatable, one per replica)",
-      several,
-    )
+    .option("--url <url>", "the URL of a running service (repeatable, one per replica)", several)
     .option("--curl <command>", "a curl command, or @file, instead of --url, --request, --body, and --header")
     .option("--request <line>", "the request to send to --url, such as 'POST /orders'")
     .option("--body <text>", "the request body: JSON, a form, or @file")
@@ -25,10 +21,7 @@ export function addUrlOptions(command: Command): Command {
       "a field that a retry must not change, such as /amount, or none (repeatable) (default: detected)",
       several,
     )
-    .option(
-      "--contract <id>",
-      "the API's idempotency contract, from `idemproof list contracts` (default: strict)",
-    )
+    .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
     .option("--effects <line>", "a request that lists the created objects, such as 'GET /orders'")
     .option("--rate-limit <rate>", "the service's rate limit, such as 25/s, 100/m, or 1000/h")
     .option("--max-objects <number>", "create at most this many objects at --url", upTo(OBJECTS_MAX, OBJECTS_MIN));

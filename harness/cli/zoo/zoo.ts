@@ -37,11 +37,7 @@ export function zooCommand(): Command {
   const command = new Command("zoo");
   return addEnvironmentOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
     .option("--target <id>", "run only these targets (repeatable, or comma-separated)", several)
-    .option(
-      "--seeds <number>",
-      "run each target with this many seeds, starting at --seed",
-      upTo(SEEDS_MAX),
-    )
+    .option("--seeds <number>", "run each target with this many seeds, starting at --seed", upTo(SEEDS_MAX))
     .addOption(new Option("--clients", "run the broken and the correct clients instead").conflicts("seeds"))
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/zoo")
     .option("--json", "print the result as JSON")

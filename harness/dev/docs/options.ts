@@ -75,5 +75,8 @@ function paragraphsOf(entries: readonly Entry[], shared: readonly Entry[]): read
 }
 
 function tableOf(entries: readonly Entry[]): string {
-  return table(["name", "meaning"], entries.map(({ term, meaning, defaultText }) => [code(term), text(meaning + defaultText)]));
+  return table(
+    ["name", "meaning"],
+    entries.map(({ term, meaning, defaultText }) => [code(term), text(meaning + defaultText)]),
+  );
 }

@@ -6,6 +6,7 @@ import { givenCandidate } from "../../detect/given-request.ts";
 import { UNSEEN } from "../../detect/promises/observation.ts";
 import type { Written } from "../../detect/sample.ts";
 import { withLongContract } from "../../target-file/target-file.ts";
+import { withKeysAt } from "../operations/call-keys.ts";
 import { untriedProposal } from "./propose.ts";
 import { draftText, isUneditedDraft, targetText } from "./target-text.ts";
 
@@ -76,4 +77,10 @@ test("a retry that was refused is a comment, and no promise about its body", () 
   const text = targetText(given, { ...untriedProposal([candidate]), contract });
   expect(text).toContain(`# ${seen}`);
   expect(parse(text).contract).not.toHaveProperty("replay");
+});
+
+test("the guess that a provider honours keys has a line of its own, above the key", () => {
+  const place = { ...given.place, dependencies: { bank: { respond: { "POST /*": { body: { id: "${id}" } } } } } };
+  const text = targetText(withKeysAt({ ...given, place }, () => true).given, untriedProposal([candidate]));
+  expect(text).toMatch(/^ +# a guess\. .{0,80}`ignoresKeys: true`\n +key: /m);
 });

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { Output } from "../output.ts";
 import { projectAt, startOf } from "../project/project.ts";
 import type { Given } from "../proposal/proposal.ts";
@@ -10,7 +11,7 @@ import { withObservation } from "./observation.ts";
 
 const FILES = {
   "package.json": '{ "scripts": { "start": "node app.js" }, "dependencies": { "express": "5" } }',
-  "app.js": "",
+  "app.js": "app.listen(3006)",
   ".env.example": "LOG_FORMAT=json\nLOG_LEVEL=info",
 };
 const ERROR = "Error: LOG_FORMAT does not suit LOG_LEVEL";
@@ -42,4 +43,10 @@ test("a change after which the command cannot run does not hide the first error"
 test("a start that took too long gets one more try with the same error, and less time", async () => {
   const { tries } = await recovered(failed(ERROR), failed(ERROR));
   expect(tries.map(({ shortReadyMs }) => shortReadyMs)).toEqual([undefined, 20_000]);
+});
+
+test("an error that init has repaired is not shown as the first error", async () => {
+  const fixedPort = new OtherPort({ host: "127.0.0.1", port: 3006 }, {}, 0);
+  const { failure } = await recovered(fixedPort, new Failure("not-ready", "the test failed"));
+  expect(failure.message).toBe("the test failed");
 });

@@ -67,7 +67,7 @@ function makerOf({ maker: { sample } }: Link): string {
 function ownCallGroup(line: string, name: string, link: Link): WebhookGroups {
   const { setup, ...payload } = link.payload;
   const member = `${name}-of-own-call`;
-  const seen = "it announces what the setup has booked, and must not book that again";
+  const seen = "it announces what the setup has done, and must not apply that again";
   return {
     operations: [],
     related: below(`${name}-own-call`, [

@@ -121,7 +121,7 @@ function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
     kind: "shared-provider-key",
     told: "success",
     work: "lacking",
-    actual: `two requests with different keys are both booked, and ${lost.change.place} takes effect only for the first`,
+    actual: `two requests with different keys are both stored, and ${lost.change.place} takes effect only for the first`,
     expected: "one effect at the provider for each booking",
   };
 }

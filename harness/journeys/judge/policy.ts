@@ -142,14 +142,14 @@ export const POLICY: readonly Rule<Case>[] = [
     id: "reversed",
     level: "note",
     when: "A request failed, and its extra rows add up to zero, as a debit and its reversal do",
-    because: "the try that failed was booked and reversed",
+    because: "the failed try was applied and then reversed",
     applies: (context) => (!isCall(context) || runsAgain(context)) && isReversed(context, isRecord(context)),
   },
   {
     id: "reversed-call",
     level: "question",
     when: 'A failed request reversed its rows but has called a provider, on a route that does not promise "once"',
-    because: "its booking was reversed, but the call was made",
+    because: "its write was reversed, but the call was made",
     applies: (context) => isCall(context) && !promisesOnce(context.group) && isReversed(context, isRecord(context)),
   },
   {

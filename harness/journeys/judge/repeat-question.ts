@@ -11,9 +11,10 @@ import { isWrong } from "./assessment.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
-import { movesAmount, quantitiesIn } from "./roles/quantities.ts";
-import { amountIn, byHarm } from "./roles/rank.ts";
+import { movesAmount } from "./roles/quantities.ts";
+import { byHarm } from "./roles/rank.ts";
 import { isRecord, promisesOnce } from "./roles/roles.ts";
+import { mainDifference, shownAmountIn } from "./roles/shown-difference.ts";
 import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
 
 export function questionedRepeat(group: RouteGroup): StateDifference | undefined {
@@ -30,11 +31,11 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   const isCallOrBalance = (one: StateDifference) =>
     one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
   const isSentTwiceInUse = (one: StateDifference) => facts.isScheduled || (facts.hasFormToken && isExtraRow(one));
-  return (
+  const worst =
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
-    again.find(removesRow)
-  );
+    again.find(removesRow);
+  return worst && mainDifference(worst, again);
 }
 
 /** Whether the repeated request deletes an additional row, or the row that the first request inserted. */
@@ -51,7 +52,7 @@ export function routeQuestions(group: RouteGroup): readonly Question[] {
   ];
   const code = facts.source ? ` (${sourceText(facts.source)})` : "";
   const hasAmount = again.side === "extra" && movesAmount(group, again);
-  const quantity = hasAmount ? (amountIn(group, again) ?? quantitiesIn(group, again.change)[0]) : undefined;
+  const quantity = hasAmount ? shownAmountIn(group, again) : undefined;
   const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
   const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
   const message = `${repeat} ${facts.route} runs again: ${differenceInWords(again)}${amount}${code}`;

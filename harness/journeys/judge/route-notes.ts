@@ -2,6 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
@@ -49,8 +50,8 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
   });
   const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
   return {
-    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group)],
-    serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? text : [])),
+    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group)].map(plainPlaces),
+    serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? plainPlaces(text) : [])),
   };
 }
 

@@ -8,6 +8,7 @@ import { onceFor } from "../../core/once-for.ts";
 import { WEIGHTS } from "../../judge/ledger/harm.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -139,7 +140,11 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
     ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
     isProof: level === "failure",
     isMain: false,
-    amounts: { ...amountsOf(difference, assessment), sent: wordsOf(trial, assessment), after: clean.words },
+    amounts: {
+      ...amountsOf(difference, assessment),
+      sent: plainPlaces(wordsOf(trial, assessment)),
+      after: clean.words,
+    },
     choices: isOfRoute ? routeChoices(group, because) : choicesAt(group, difference),
   };
 }
@@ -165,5 +170,9 @@ export function amountsOf(difference: StateDifference, { changes, clean }: Asses
   const things = kind === "call" ? "calls to" : kind === "delete" ? "deleted rows in" : "new rows in";
   const countIn = (all: typeof changes): string =>
     String(all.filter((one) => one.place === place && one.kind === kind).length);
-  return { what: `the number of ${things} ${place}`, found: countIn(changes), expected: countIn(clean.end.changes) };
+  return {
+    what: plainPlaces(`the number of ${things} ${place}`),
+    found: countIn(changes),
+    expected: countIn(clean.end.changes),
+  };
 }

@@ -1,12 +1,14 @@
 /** Builds the message that describes a failed trial. */
 
 import type { Proof } from "../../model/run/invariant.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
 import { byHarm } from "./roles/rank.ts";
+import { mainDifference } from "./roles/shown-difference.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -18,10 +20,12 @@ const OTHERS_NAMED_MAX = 3;
 export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment: Assessment) {
   const { clean, differences } = assessment;
   const response = assessment.response?.level === "failure" ? assessment.response : null;
-  const [worst, ...others] = byHarm(
+  const ranked = byHarm(
     group,
     differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
   );
+  const worst = ranked[0] && mainDifference(ranked[0], ranked);
+  const others = ranked.filter((one) => one !== worst);
   const state = worst && amountsOf(worst, assessment);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
   const { frequency, withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
@@ -62,7 +66,7 @@ export function routeProof(group: RouteGroup, trial: RouteTrial, assessment: Ass
   return {
     harm,
     kind: response?.kind ?? kind,
-    message: sentences.filter(Boolean).join(". "),
+    message: plainPlaces(sentences.filter(Boolean).join(". ")),
     expected: state ? `${state.what}: ${state.expected}` : (response?.expected ?? ""),
     actual: state ? `${state.what}: ${state.found}` : (response?.actual ?? ""),
     markers: [trial.reference],

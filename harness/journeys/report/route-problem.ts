@@ -7,14 +7,17 @@ import { spanText } from "../../core/span-text.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
+import { isMail } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import { rowWordsOf } from "../../model/run/writes.ts";
 import { resourceNameOf, rowNameOf } from "../../report/failures/resource-name.ts";
 import { isSurplus } from "../judge/differences.ts";
 import { amountIn } from "../judge/roles/rank.ts";
+import { shownAmountIn } from "../judge/roles/shown-difference.ts";
 import { amountsOf, wordsOf } from "../judge/route-tallies.ts";
 import { hasPassedLimit, hasSuccess, hasTwoWinners, type Outcome } from "./outcome.ts";
 
@@ -107,12 +110,14 @@ function whatHappened(outcome: Outcome): string {
 
 function ofCall(outcome: Outcome, { change, side }: StateDifference): string {
   const { dependency } = routeAt(change.place);
+  if (side === "missing" && isMail(change.place)) return `${despiteSuccess(outcome)}a mail was not sent`;
   if (side === "missing" && outcome.trial.fault?.form)
     return `${despiteSuccess(outcome)}${dependency} never did the work`;
   if (side === "missing") return `${despiteSuccess(outcome)}${dependency} was never called`;
   if (side === "other") return `${dependency} got a wrong value`;
   if (countIn(outcome, change.place) === 0 && !isAfterLostKey(outcome))
-    return `${dependency} got a call that was not due`;
+    return `${dependency} got an unexpected ${isMail(change.place) ? "mail" : "call"}`;
+  if (isMail(change.place)) return "a mail was sent twice";
   return OF_SECOND_CALLS.find(([path]) => path.test(change.place))?.[1] ?? `${dependency} did the work twice`;
 }
 
@@ -129,15 +134,23 @@ function ofCell(outcome: Outcome, worst: StateDifference & { side: "other" }): s
     : `${despiteSuccess(outcome)}a change of ${site} is lost`;
 }
 
-function ofRow(outcome: Outcome, { change, side }: StateDifference): string {
-  const name = rowNameOf(change.place);
-  if (change.kind === "delete")
-    return side === "extra" ? `the ${name} was deleted` : `${despiteSuccess(outcome)}the ${name} was not deleted`;
-  if (side === "missing") return `${despiteSuccess(outcome)}the ${name} was not stored`;
+function ofRow(outcome: Outcome, { change: { kind, place }, side }: StateDifference): string {
+  const name = rowNameOf(place, outcome.group.facts.route);
+  const [noun] = rowWordsOf(place);
+  const row = name === undefined ? `${/^[aeiou]/.test(noun) ? "an" : "a"} ${noun} in ${place}` : `the ${name}`;
+  if (kind === "delete")
+    return side === "extra" ? `${row} was deleted` : `${despiteSuccess(outcome)}${row} was not deleted`;
+  if (side === "missing")
+    return mayBeOfRefusal(outcome) ? `${place} lacks one ${noun}` : `${despiteSuccess(outcome)}${row} was not stored`;
   const once = askedOnce(outcome);
-  return once && (countIn(outcome, change.place) > 0 || isAfterLostKey(outcome))
-    ? `${once}the ${name} was made twice`
-    : `an extra ${name} was made`;
+  if (once && (countIn(outcome, place) > 0 || isAfterLostKey(outcome))) return `${once}${row} was made twice`;
+  return name === undefined ? `${place} got an extra ${noun}` : `an extra ${name} was made`;
+}
+
+/** A refused request may store a row too, such as a declined payment. The missing row may then be that one. */
+function mayBeOfRefusal({ trial, assessment, worst }: Outcome): boolean {
+  const isStored = assessment.changes.some(({ kind, place }) => kind === "insert" && place === worst?.change.place);
+  return isStored && trial.end.responses.some(({ reading }) => reading !== "success");
 }
 
 /**
@@ -146,7 +159,7 @@ function ofRow(outcome: Outcome, { change, side }: StateDifference): string {
  */
 function askedOnce({ group: { name, facts }, assessment }: Outcome): string | undefined {
   if (assessment.clean.sent.length > 1) return undefined;
-  if (facts.isScheduled) return "the work was due once, and ";
+  if (facts.isScheduled) return "the work was scheduled once, and ";
   return facts.onceBy[name] === "event" ? "the event happened once, and " : "the user asked once, and ";
 }
 
@@ -177,10 +190,10 @@ function figuresOf(outcome: Outcome, worst: StateDifference): string {
   const { what, found, expected } = amountsOf(worst, outcome.assessment);
   const namesSite = whatHappened(outcome).includes(what);
   if (worst.side === "other") return `${namesSite ? "" : `${what} is `}${found}, not ${expected}`;
-  const column = amountIn(outcome.group, worst);
+  const column = amountIn(outcome.group, worst) && shownAmountIn(outcome.group, worst);
   const amount = column === undefined ? "" : `, ${column.replace(/^body\//, "")} ${worst.change.cells[column]}`;
   const things = what.replace("the number of ", "");
-  return `${found} ${found === "1" ? things.replace(/s (?=in|to)/, " ") : things}, not ${expected}${amount}`;
+  return `${found} ${found === "1" ? things.replace(/s (?=in|to|via)/, " ") : things}, not ${expected}${amount}`;
 }
 
 function occasionOf({ trial, partner, keyUse }: Outcome): string {
@@ -204,7 +217,7 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
   if (kind === "early") return `when ${partner ?? "its event"} comes early`;
   if (kind === "order") return `when it comes after ${partner ?? "a later event"}`;
   if (partner) return `in a race with ${partner}`;
-  if (end.isInJob || sent.length === 1) return "in a race of its job";
+  if (end.isInJob || sent.length === 1) return "during a race in its background job";
   return new Set(sent).size > 1 ? "when two requests race" : "in a race with its duplicate";
 }
 

@@ -6,6 +6,7 @@
 import type { FaultForm } from "../../model/run/fault-form.ts";
 import { faultInWords, pointInWords } from "../../model/run/handler-words.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { HandlerFault } from "../../model/run/trial-plan.ts";
 import type { Outcome } from "./outcome.ts";
 
@@ -32,7 +33,10 @@ export function triggerInWords({ group, trial, keyUse }: Outcome): string {
 
 function failureInWords(fault: HandlerFault, keyRecords: readonly string[]): string {
   const { id, at, isAfter, thenKills } = fault;
-  const point = pointInWords(at).replace(/\bredis \((\w+)\)/, (_, command) => `Redis (${command.toUpperCase()})`);
+  const point = plainPlaces(pointInWords(at)).replace(
+    /\bredis \((\w+)\)/,
+    (_, command) => `Redis (${command.toUpperCase()})`,
+  );
   const then = thenKills ? ", and the process is killed before the retry" : "";
   if (fault.form !== undefined) return OF_FORMS[fault.form](point);
   switch (id) {

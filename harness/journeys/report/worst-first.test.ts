@@ -61,7 +61,7 @@ test.each([
   [UNDONE, 'an accepted change of gifts.status was undone after a repeat ("flagged", not "paid")'],
   [CHARGE, "the user was charged twice after a lost reply (2 calls to POST /charges at bank, not 1, amount 70)"],
   [
-    { route: "POST /cards", changes: twice(row("outbox"), row("audit_log"), row("gift_cards", { amount: "50" })) },
+    { route: "POST /gift-cards", changes: twice(row("outbox"), row("audit_log"), row("gift_cards", { amount: "50" })) },
     "the user asked once, and the gift card was made twice after a repeat (2 new rows in gift_cards, not 1, amount 50)",
   ],
   [

@@ -35,7 +35,7 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     one.answer !== "untested" &&
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request))
-    return route.run.noteGap("races", "limit", "another request of this route does not play clean");
+    return route.run.noteGap("races", "limit", "another request of this route differs from its recording");
   if (request.inSuite && route.all.length === 1)
     route.run.noteGap(
       "races",

@@ -6,6 +6,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { hasResponse, name } from "../evidence/responses/responses.ts";
@@ -61,7 +62,7 @@ function missingLate({ use, witnesses }: Entry, tally: Tally, count: NonNullable
     count,
     message:
       `${use.reference} ${successIn(witnesses)}, but its work after the response ` +
-      `made ${found} of ${counted(due, "call")} to ${tally.site}${windowText(tally)}`,
+      plainPlaces(`made ${found} of ${counted(due, "call")} to ${tally.site}${windowText(tally)}`),
     expected: counted(due, noun),
     actual: `${counted(found, noun)} when all work had ended`,
     ...(tally.permit !== undefined && { permit: tally.permit }),

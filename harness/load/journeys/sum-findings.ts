@@ -122,7 +122,7 @@ function excuseOf(
   const amounts = sites.filter(({ kind, place }) => kind === "amount" && place === site.place);
   const addsUp = amounts.length > 0 && !all.some((one) => one.site.kind === "amount");
   if (site.name === site.place && harm === "twice" && addsUp && count <= 2 * failed)
-    return note("All amounts are right, so tries that failed were booked and reversed");
+    return note("All amounts are right, so the failed tries were applied and then reversed");
   const undoing = [...grown.keys()].find(
     (name) => routeAt(name).dependency === site.dependency && journeys.every(({ unit }) => !unit.has(name)),
   );

@@ -83,7 +83,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   const found = end.found.map((one): SumFinding => {
     const text =
       !end.isQuiet || isEarly
-        ? one.harm !== "twice" && "The load had to end before that work was due"
+        ? one.harm !== "twice" && "The load had to end before the deadline of that work"
         : changed.has(one.site.name) &&
           "A user now adds another amount there than before the load: seed data may have run out";
     return text ? { ...one, excuse: { level: "gap", text } } : one;

@@ -75,7 +75,7 @@ function latencies(all: Tallies): Metric {
       series("count", count),
     ];
   });
-  const help = "Latency of all requests, failed ones included, from when each was due";
+  const help = "Latency of all requests, failed ones included, from their scheduled start";
   return { name, get: () => ({ name, help, type: "histogram", values }) } as unknown as Metric;
 }
 

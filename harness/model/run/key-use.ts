@@ -1,5 +1,6 @@
 /** How the last request of a trial differs from the one that first used its key. */
 import { olderMemberFacts } from "./older-files.ts";
+import { plainPlaces } from "./plain-places.ts";
 import type { RelatedTrial } from "./related.ts";
 import type { RouteFacts } from "./route-facts.ts";
 
@@ -31,7 +32,7 @@ export function keyUseIn(
 
 /** Shortens generated request names for display: "as the user of POST /login" becomes "from another user". */
 export function plainRequests(words: string): string {
-  return words.replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user");
+  return plainPlaces(words).replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user");
 }
 
 /** The suffix for the name of a request that the same user sends with another token, session, or API key. */

@@ -1,6 +1,7 @@
 /** What a trial changed since its checkpoint, and how two trials on one checkpoint differ. */
 import { grouped } from "../../core/grouped.ts";
 import { type Deadline, deadlineInWords, isSameDeadline } from "./deadline.ts";
+import { plainPlaces } from "./plain-places.ts";
 import type { Row } from "./store-state.ts";
 
 export interface StateChange {
@@ -61,7 +62,9 @@ export function differenceInWords(difference: StateDifference): string {
     return `${siteOfDifference(difference)} is ${valueInWords(difference.actual)}, not ${valueInWords(difference.expected)}`;
   const { kind, place } = difference.change;
   const thing = kind === "call" ? "call to" : kind === "delete" ? "delete from" : "row in";
-  return difference.side === "extra" ? `there is one more ${thing} ${place}` : `a ${thing} ${place} is missing`;
+  return plainPlaces(
+    difference.side === "extra" ? `there is one more ${thing} ${place}` : `a ${thing} ${place} is missing`,
+  );
 }
 
 export function valueInWords(value: string | null): string {

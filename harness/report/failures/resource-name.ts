@@ -9,13 +9,25 @@ export function resourceNameOf(path: string): string {
   const parts = (path.split(/[?#]/)[0] ?? "").split("/");
   const word = parts.findLast((part) => WORD.test(part) && !OTHER.test(part));
   // Only a plural names a resource: `/webhooks/stripe` and `/carts/1/complete` do not.
-  return word === undefined || !word.endsWith("s") ? "operation" : singular(word.toLowerCase().replace(/[_-]+/g, " "));
+  return word === undefined || !word.endsWith("s") ? "operation" : nounOf(word.toLowerCase());
 }
 
-/** A row of `gift_cards` is a `gift card`. `entry` for a key of Redis or a file. */
-export function rowNameOf(table: string): string {
-  const name = table.replace(/^\w+\./, "").replace(/([a-z])([A-Z])/g, "$1_$2");
-  return /^\w+$/.test(name) ? singular(name.toLowerCase().replaceAll("_", " ")) : "entry";
+/**
+ * A row of `gift_cards` is a `gift card` on the route `POST /gift-cards`. Undefined if the route does not use the name
+ * of the table, because a name such as `ba_jwks` makes no noun.
+ */
+export function rowNameOf(table: string, route: string): string | undefined {
+  const noun = nounOf(table.replace(/^\w+\./, ""));
+  return route.split("/").map(nounOf).includes(noun) ? noun : undefined;
+}
+
+function nounOf(name: string): string {
+  return singular(
+    name
+      .replace(/([a-z])([A-Z])/g, "$1 $2")
+      .replace(/[_-]+/g, " ")
+      .toLowerCase(),
+  );
 }
 
 function singular(word: string): string {

@@ -3,13 +3,14 @@
 import type { RunFacts } from "../../model/run/event.ts";
 import { type CellTrial, type ScoreCell, SITUATION_IDS, type SituationId } from "../../model/run/scorecard.ts";
 import type { Found } from "../failures/found.ts";
+import { firstSentence } from "../first-sentence.ts";
 import type { Report } from "../report.ts";
 import { lackIn, leftOutOf, onlyResponses, provesNothing } from "./operation-gaps.ts";
 import { idOf, type OperationTrial } from "./operation-trials.ts";
 import { columnsOfScenario } from "./scenario-columns.ts";
 
 export const QUESTION_IS_OPEN = "a question is open";
-const RUN_IS_OPEN = "not decided, for a reason that concerns the whole run";
+const RUN_IS_OPEN = "the whole run is inconclusive";
 
 export interface Standing {
   readonly report: Report;
@@ -64,7 +65,7 @@ function decided(
     const { kind, reason } = lackIn(column, report, run);
     return { state: kind === "impossible" ? kind : "limit", reason };
   }
-  if (isRunOpen) return { state: "undecided", reason: RUN_IS_OPEN };
+  if (isRunOpen) return { state: "undecided", reason: report.reasons.map(firstSentence).join("; ") || RUN_IS_OPEN };
   if (trials.some(({ scenario }) => scenario.abandoned.length > 0))
     return { state: "limit", reason: "some keys had no final response when their clients stopped" };
   return {

@@ -43,8 +43,14 @@ export function operationRows(judgement: Judgement, report: Report): readonly Re
     const { repeat, failure } = use;
     // An equal response would suggest that a repeat is safe.
     if (failure) return { ...row, result: report.verdict === "fail" ? "fail" : "inconclusive", reason: failure };
-    if (isAsked || isRunOpen || cells.some(({ state }) => state === "undecided"))
-      return { ...row, ...repeat, result: "inconclusive", reason: isAsked ? QUESTION_IS_OPEN : "not decided" };
+    const open = cells.find(({ state }) => state === "undecided");
+    if (isAsked || isRunOpen || open)
+      return {
+        ...row,
+        ...repeat,
+        result: "inconclusive",
+        reason: isAsked ? QUESTION_IS_OPEN : (open?.reason ?? report.reasons[0]),
+      };
     const reason = limitOfPass(report);
     return { ...row, ...repeat, result: "pass", ...(reason && { reason }) };
   });

@@ -3,6 +3,7 @@
 import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
 import { workQuestions } from "../../judge/work-questions.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { isRouteGroup } from "../../model/run/route-group.ts";
 import type { Report } from "../report.ts";
@@ -45,7 +46,9 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       ...leadsIn(judgement),
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
-    ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),
+    ...(warnings.length > 0 && {
+      weakEvidence: warnings.map((one) => ({ ...one, message: plainPlaces(one.message), choices: [...one.choices] })),
+    }),
   };
 }
 

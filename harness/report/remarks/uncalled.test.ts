@@ -15,7 +15,7 @@ test("a run does not say that no call reached a dependency which another of its 
   ] as const;
   const joined = joinedReport(parts, "");
   expect(joined.watched?.omitted).toEqual([uncalledText("sms")]);
-  expect(joined.watched?.omitted?.[0]).toContain("start.beside");
+  expect(joined.watched?.omitted?.[0]).toMatch(/sms: no tested route calls it, or .*start\.beside/);
   expect(remarksOf(joined).flatMap(({ text }) => /no call reached \w+/.exec(text) ?? [])).toEqual([
     "no call reached sms",
   ]);

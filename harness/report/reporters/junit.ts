@@ -85,7 +85,7 @@ export function junitReport(given: Report): string {
 function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Suite[] {
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
   const cases = routeRows(report).map(({ route, state, text, notes, cells }) => {
-    const own = { routes: report.routes?.filter((one) => one.route === route) };
+    const own = { ...report, routes: report.routes?.filter((one) => one.route === route) };
     const ofCells = cells.flatMap((one) =>
       one.reason && one.state !== "impossible" ? `${one.situation}: ${one.reason}` : [],
     );

@@ -1,5 +1,6 @@
 /** What the keyed routes of a journey do in the situations of a contract. Routes that do the same share a row. */
 import { grouped } from "../../core/grouped.ts";
+import type { ScoreCell } from "../../model/run/scorecard.ts";
 import type { Report } from "../report.ts";
 import { fewNames } from "./few-names.ts";
 
@@ -34,19 +35,13 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
       (key?.checks ?? []).map((one) => ({
         ...one,
         route,
-        hasTick: cells.some(({ situation, state }) => situation === TRIED_IN[one.scenario] && state === "pass"),
+        cell: cells.find(({ situation }) => situation === TRIED_IN[one.scenario]),
       })),
     )
     .filter(({ scenario, got }) => !isBrief || (MAIN.includes(scenario) && got !== undefined))
     .sort((one, other) => rankOf(one.scenario) - rankOf(other.scenario));
   const rows = [...grouped(checks, ({ situation }) => situation)].flatMap(([situation, all]) =>
-    [
-      ...grouped(
-        all,
-        ({ got, notChecked, hasTick }) =>
-          got ?? `${hasTick ? "no harm, but its status was " : ""}not checked: ${notChecked}`,
-      ),
-    ]
+    [...grouped(all, ({ got, notChecked, cell }) => got ?? `${triedText(cell)}not checked: ${notChecked}`)]
       .sort(([, one], [, other]) => one.length - other.length)
       .map(([result, same], index, results): KeyRow => {
         const isRest = same.length > 1 && index === results.length - 1 && all.length === keyed.length;
@@ -70,9 +65,15 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
   return [
     ...rows,
     ...[...unchecked].map(
-      ([why, same]): KeyRow => ["any use", `not checked: ${why}`, same.map(({ route }) => route).join(", ")],
+      ([why, same]): KeyRow => ["the contract", `not checked: ${why}`, same.map(({ route }) => route).join(", ")],
     ),
   ];
+}
+
+/** A bare "not checked" would contradict a cell of the scorecard that has a result. */
+function triedText(cell: ScoreCell | undefined): string {
+  if (cell?.state === "pass") return "no harm, but its status was ";
+  return cell?.trials.some(({ result }) => result !== "not-reached") ? "see the scorecard; its status was " : "";
 }
 
 function rankOf(scenario: string): number {

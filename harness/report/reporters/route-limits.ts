@@ -3,6 +3,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
 import { fewNames } from "./few-names.ts";
+import { singleQuestions } from "./questions.ts";
 
 type Role = NonNullable<ReportedRoute["roles"]>[number];
 
@@ -10,17 +11,25 @@ const KINDS = { keys: "records of keys", cache: "caches", "request-log": "reques
 const SOURCES = { experiment: "", snapshot: " in the snapshot", name: ", by a guess" };
 
 /** At most three sentences. `namesMax`: so many columns are named. */
-export function leftOutOfRoutes({ routes = [] }: Pick<Report, "routes">, namesMax = Infinity): readonly string[] {
+export function leftOutOfRoutes(
+  { routes = [], weakEvidence }: Pick<Report, "routes" | "weakEvidence">,
+  namesMax = Infinity,
+): readonly string[] {
   const roles = grouped(
     routes.flatMap((one) => one.roles ?? []),
     ({ kind, source }) => `${kind} ${source}`,
   );
+  const names = [...roles.values()].flat().map(({ name }) => name);
+  const asked = singleQuestions(weakEvidence).flatMap(({ name = "" }) =>
+    names.some((one) => `${name}.`.startsWith(`${one}.`)) ? name : [],
+  );
+  const except = asked.length > 0 ? `, except for the write to ${asked.join(", ")} that a question asks about` : "";
   const masked = [...new Set(routes.flatMap(({ notCompared = [] }) => notCompared))];
   const older = [...new Set(routes.flatMap(({ olderSnapshot }) => olderSnapshot ?? []))];
   const ofOlder = `${older.join(", ")} lists no logs, so whatever looks like one is still a note. Run with --update-routes, and review its \`logs\` line`;
   return [
     ...(older.length > 0 ? [ofOlder] : []),
-    ...(roles.size > 0 ? [`not counted as effects: ${[...roles.values()].map(rolesInWords).join("; ")}`] : []),
+    ...(roles.size > 0 ? [`not counted as effects: ${[...roles.values()].map(rolesInWords).join("; ")}${except}`] : []),
     ...(masked.length > 0
       ? [`not compared, because they differ between equal requests: ${fewNames(masked, namesMax)}`]
       : []),

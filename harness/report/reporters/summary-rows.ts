@@ -2,6 +2,7 @@
 
 import { blockedText } from "../../core/span-text.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
+import { firstSentence } from "../first-sentence.ts";
 import { isKeylessRun } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
@@ -114,7 +115,7 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: Su
       return { state: "skip", text: isMoot ? "does not apply to webhooks and queues" : "not checked" };
     }
     case "inconclusive":
-      return { state, text: scenarios.length === 0 ? "not decided" : `not decided: ${found} of an unreliable run` };
+      return { state, text: notDecided(scenarios.length === 0 ? reason : `${found} of an unreliable run`) };
     case "limit":
       return { state: failsOnLimits ? "fail" : "known", text: `${found}; a documented limit` };
     case "advice":
@@ -124,6 +125,10 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: Su
       return isKnown ? { state: "known", text: `${found}; known` } : { state: "fail", text: found };
     }
   }
+}
+
+function notDecided(reason: string | undefined): string {
+  return reason ? `not decided: ${firstSentence(reason)}` : "not decided";
 }
 
 /** How long the claim of a key blocks it, if the run has read that. */

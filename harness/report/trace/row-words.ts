@@ -194,7 +194,7 @@ function stepWords({ step, makers }: Deed, { violation }: Case): Pick<TraceRow, 
 }
 
 function callWords({ dependency, route }: TracedCall): string {
-  return `call to ${dependency}: ${route}`;
+  return route === "DATA" ? `mail via ${dependency}` : `call to ${dependency}: ${route}`;
 }
 
 /** Where the requests have no key, the provider's is named as such. It is missed only where money moves. */

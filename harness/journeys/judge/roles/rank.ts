@@ -31,7 +31,9 @@ export function amountIn(group: RouteGroup, difference: StateDifference): string
   const { change } = difference;
   if (change.kind === "call") return amountOfCall(change);
   const columns = quantitiesIn(group, change);
-  const booked = columns.find((column) => isNamedAsQuantity(column) || Number(change.cells[column]) < 0);
+  const booked = columns.find(
+    (column) => isNamedAsQuantity(column) || (Number(change.cells[column]) < 0 && !isId(column)),
+  );
   return booked ?? (promisesOnce(group) && hasClearQuantity(group, difference) ? columns[0] : undefined);
 }
 

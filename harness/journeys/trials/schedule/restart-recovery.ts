@@ -36,7 +36,7 @@ export async function recoverByRestarts(journey: JourneyRun, routes: readonly Jo
 }
 
 async function afterRestart({ tools, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
-  tools.stage.trialWatch?.tell(`${request.name} does not play clean, so the service restarts`);
+  tools.stage.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
   await target.restore(request.before, { restarts: true });
   const { writer } = await playWriter(tools, target, request, {});
   // If even a fresh process refuses the request, more restarts do not help.

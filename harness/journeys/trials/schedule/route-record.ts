@@ -26,7 +26,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const isIncurable = problem !== undefined && journey.agenda.unrecoverable.has(run.name);
   const isOpen = isWhole && answer !== "untested" && !isIncurable;
   const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
-  const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may cure this: ");
+  const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may fix this: ");
   const notTested = reasons || undefined;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
   const undeclared = refusedCallsOf(journey, route);
@@ -38,12 +38,14 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     [...one.plays.trials, ...one.trials].some(({ end }) => end.changes.some(({ place }) => unsteady.includes(place)));
   if (unsteady.length > 0 && (writesUnsteady(route) || !journey.listed.some(writesUnsteady)))
     obstacles.add(
-      `equal plays write some places differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
+      `equal requests write some tables or keys differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
     );
   const timed = ofTimers.length > 0 ? [`not compared, because a timer writes them: ${ofTimers.join(", ")}`] : [];
   const expiring = [...journey.target.noise.expiringIn(run.facts.route)];
   if (expiring.length > 0)
-    timed.push(`not compared, because only some equal plays write these keys, which expire: ${expiring.join(", ")}`);
+    timed.push(
+      `not compared, because only some of several equal requests write these keys, which expire: ${expiring.join(", ")}`,
+    );
   const [first] = journey.routes.keys();
   const sent = journey.gaps?.reached ?? all.map(({ request }) => `${request.method} ${request.path}`);
   const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);

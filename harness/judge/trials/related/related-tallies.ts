@@ -2,6 +2,7 @@
 
 import type { Question } from "../../../model/run/footprint.ts";
 import { dependencyLine, routeAt, routeListLine, safeLine } from "../../../model/run/outbound.ts";
+import { plainPlaces } from "../../../model/run/plain-places.ts";
 import { echoesSetup, measureName, pointerAt, type RelatedTrial } from "../../../model/run/related.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { choicesFor, lineFor, rowWordsOf } from "../../../model/run/writes.ts";
@@ -168,7 +169,7 @@ function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTria
     return value === undefined ? "empty" : isHashed(value) ? `a text with the hash ${value}` : `"${value}"`;
   };
   const things = source === "call" ? "calls to" : source === "read" ? "items in" : `${rowWordsOf(place)[1]} in`;
-  const count = `the number of ${source === "response" ? place : `${things} ${place}`}`;
+  const count = `the number of ${source === "response" ? place : plainPlaces(`${things} ${place}`)}`;
   const value = measure.has("shared")
     ? `the number of repeated values in ${measureName(evidence.siteOf(measure))}`
     : name;

@@ -92,7 +92,7 @@ export function Steps({ report }: Props): VNode | null {
   return (
     <section id="steps">
       <h2>Steps</h2>
-      <p>{`Rates count ${nounOf(report.load)}s. Latency counts from when a request was due. Errors include shed requests.`}</p>
+      <p>{`Rates count ${nounOf(report.load)}s. Latency counts from the scheduled start of a request. Errors include shed requests.`}</p>
       <Figures
         label="Steps"
         head={["step", "result", "began", "lasted", ...FIGURES_HEAD]}

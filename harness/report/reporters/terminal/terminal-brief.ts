@@ -150,13 +150,13 @@ function remarkLists(
 }
 
 /** What excuses a difference, and is in no snapshot that the owner has reviewed. */
-function unreviewedOf({ routes = [] }: Report): Lines {
+function unreviewedOf({ routes = [], weakEvidence }: Report): Lines {
   const guessed = routes.map((one) => ({
     ...one,
     roles: one.roles?.filter(({ source }) => source === "name"),
     notCompared: [],
   }));
-  return leftOutOfRoutes({ routes: guessed });
+  return leftOutOfRoutes({ routes: guessed, weakEvidence });
 }
 
 function detailLines(report: Report, colors: Colors): Lines {
@@ -166,7 +166,7 @@ function detailLines(report: Report, colors: Colors): Lines {
     olderSnapshot: undefined,
   }));
   return [
-    ...noted([...notesOfRoutes(report).others, ...leftOutOfRoutes({ routes }, MASKED_NAMES_MAX)], colors),
+    ...noted([...notesOfRoutes(report).others, ...leftOutOfRoutes({ ...report, routes }, MASKED_NAMES_MAX)], colors),
     ...(isJourneyRun(report) ? remarksOfKind(report, "coverage") : []),
   ];
 }

@@ -87,19 +87,19 @@
   </testsuite>
   <testsuite name="summary" tests="6" failures="0" errors="4" skipped="1">
     <testcase classname="reference.summary" name="no duplicate effects" time="0">
-      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+      <error message="not decided: the books were never read to the end" type="inconclusive"><![CDATA[not decided: the books were never read to the end]]></error>
     </testcase>
     <testcase classname="reference.summary" name="no lost effects" time="0">
-      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+      <error message="not decided: the books were never read to the end" type="inconclusive"><![CDATA[not decided: the books were never read to the end]]></error>
     </testcase>
     <testcase classname="reference.summary" name="no wrong responses" time="0">
       <skipped><![CDATA[not checked]]></skipped>
     </testcase>
     <testcase classname="reference.summary" name="no stuck retries" time="0">
-      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+      <error message="not decided: the history ends before the run does" type="inconclusive"><![CDATA[not decided: the history ends before the run does]]></error>
     </testcase>
     <testcase classname="reference.summary" name="no permanent failures" time="0">
-      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+      <error message="not decided: the history ends before the run does" type="inconclusive"><![CDATA[not decided: the history ends before the run does]]></error>
     </testcase>
     <testcase classname="reference.summary" name="what was watched" time="0">
       <system-out><![CDATA[watched calls to processor; the effects query

@@ -1,0 +1,33 @@
+/** Chooses which difference and which amount a message names. Neither choice changes a verdict. */
+import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { StateDifference } from "../../../model/run/state-changes.ts";
+import { isExtraRow } from "../differences.ts";
+import { isNamedAsCode, isNamedAsQuantity, isState } from "./names.ts";
+import { hasClearQuantity, isKnownQuantity, quantitiesIn } from "./quantities.ts";
+import { amountIn } from "./rank.ts";
+
+/** Ids and codes whose names are one word, such as `pid`, `txid`, or `revtype`. */
+const JOINED_CODE = /([pxuo]id|type|code)$/i;
+
+/**
+ * New rows are paired by similarity, so a second row can also appear as a different cell, such as a process id. The
+ * extra row is then the difference to report, unless the cell holds an amount or a state.
+ */
+export function mainDifference(worst: StateDifference, all: readonly StateDifference[]): StateDifference {
+  if (worst.side !== "other" || worst.change.kind !== "insert") return worst;
+  if (isNamedAsQuantity(worst.column) || isState(worst.column)) return worst;
+  return all.find((one) => isExtraRow(one) && one.change.place === worst.change.place) ?? worst;
+}
+
+/** The column of a new row, or the field of a call, that a message may quote as its amount. */
+export function shownAmountIn(group: RouteGroup, difference: StateDifference): string | undefined {
+  const { change } = difference;
+  const likeliest = amountIn(group, difference);
+  if (change.kind === "call") return likeliest;
+  return [likeliest ?? [], quantitiesIn(group, change)].flat().find((column) => {
+    if (isNamedAsCode(column) || JOINED_CODE.test(column)) return false;
+    if (isNamedAsQuantity(column) || isKnownQuantity(group, `${change.place}.${column}`)) return true;
+    const cells = { [column]: change.cells[column] ?? null };
+    return hasClearQuantity(group, { side: "extra", change: { ...change, cells } });
+  });
+}

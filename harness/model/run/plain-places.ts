@@ -1,0 +1,23 @@
+/**
+ * Rewords the places in a message for its reader. Histories and known failures keep the stored names, such as
+ * `DATA at smtp`, so those cannot change.
+ */
+import { routeAt } from "./outbound.ts";
+
+/** A statement without a table is stored as its first two words, such as `create or`. */
+const CUT_STATEMENT = /\b(write to|read of|commit of) `(?!select|update|call)([a-z]+) [^`\s]+`/g;
+
+/** `DATA` is the SMTP command that delivers a mail. */
+export function isMail(place: string): boolean {
+  return routeAt(place).route === "DATA";
+}
+
+export function plainPlaces(message: string): string {
+  return message
+    .replace(/\bcall(s?) to DATA at /g, "mail$1 via ")
+    .replace(
+      CUT_STATEMENT,
+      (_, step: string, verb: string) =>
+        `${step === "commit of" ? "commit of the " : ""}${verb.toUpperCase()} statement`,
+    );
+}
