@@ -61,7 +61,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What happens if Idemproof cannot tell whether a write is an effect. `inconclusive`: the run exits with 3, also if it watched no effect, or cannot tell whether a blocked key becomes free. `warn`: the run only warns. Default: `warn`, except for the questions of a journey",
+            "What happens if Idemproof cannot tell whether a write is an effect. `inconclusive`: the run cannot pass, also if it watched no effect, or cannot tell whether a blocked key becomes free. `warn`: the run only warns. Default: `warn`, except for the questions of a journey",
           ),
         on: watched
           .optional()
