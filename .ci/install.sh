@@ -22,6 +22,11 @@ npm pack --silent --ignore-scripts --pack-destination "$work" >/dev/null || exit
 package=$(ls "$work"/*.tgz)
 chmod 644 "$package"
 
+# No run below starts Python, so none would miss a hook.
+diff <(find harness -name '*.py' -not -path 'harness/dev/*' | sort) \
+  <(tar -tzf "$package" | sed -nE 's,^package/dist/(.*\.pyc?)$,\1,p' | sort) ||
+  { echo "the tarball must have exactly the Python modules of harness/: see harness/dev/build.mjs" >&2; exit 1; }
+
 # Runs a shell line in a new folder whose home, caches, and temporary files belong to it alone.
 way() {
   local name=$1 line=$2 home

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the lint, the format, and the types of the Python that runs in the processes of users.
+# Checks the lint, the format, the types, and the oldest version of the Python that runs in the processes of users.
 #
 #   .ci/python.sh [--fix]   With --fix, Ruff first formats the files and repairs what it can.
 set -u
@@ -26,4 +26,10 @@ status=0
 $tools/bin/ruff check "${files[@]}" || status=1
 $tools/bin/ruff format --diff "${files[@]}" || status=1
 $tools/bin/mypy --config-file .ci/python/mypy.ini --cache-dir $tools/mypy-cache "${files[@]}" || status=1
+
+# Ruff and mypy do not know versions as old as those that a user's service may have.
+runs_on() { $tools/bin/vermin --no-tips --violations --processes=1 "--target=$1-" "${@:2}" || status=1; }
+runs_on 3.7 "${files[@]}"
+# The hook for suites checks that register_at_fork exists.
+runs_on 3.5 --exclude os.register_at_fork --eval-annotations --exclude-regex idemproof_lines "${files[@]}"
 exit $status

@@ -18,7 +18,7 @@ jobs:
       matrix:
         node: [20.19, 24]
         job:
-          - { os: ubuntu, steps: check test, minutes: 15 }
+          - { os: ubuntu, steps: check python test, minutes: 15 }
           - { os: macos, steps: test, minutes: 15 }
           - { os: ubuntu, steps: integration, minutes: 30 }
           - { os: ubuntu, steps: long, minutes: 35 }

@@ -27,6 +27,9 @@ test("the build keeps a current dist, and never a stale one", async () => {
     expect(readFileSync(built, "utf8")).toContain("value = 2");
   }
 
+  writeFileSync(join(directory, "harness/hook.py"), "value = 3");
+  expect([await build(), readFileSync(join(directory, "dist/harness/hook.py"), "utf8")]).toEqual([0, "value = 3"]);
+
   rmSync(join(directory, "scenarios/old.ts"));
   expect([await build(), existsSync(join(directory, "dist/scenarios/old.js"))]).toEqual([0, false]);
 

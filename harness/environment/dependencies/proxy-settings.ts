@@ -6,7 +6,8 @@ import { readFile, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { rootCertificates } from "node:tls";
 import type { Variables } from "../../model/run/controls.ts";
-import { NODE_TEXT, PYTHON_TEXT } from "./proxy-hooks.ts";
+import { copyPythonHook } from "../python/python-hook.ts";
+import { NODE_TEXT } from "./proxy-hooks.ts";
 
 const NODE_FILE = "use-proxy.cjs";
 
@@ -20,10 +21,10 @@ export async function writeProxyFiles(directory: string, authority: string, host
     "extra.pem": `${authority}${own}`,
     "bundle.pem": [authority, own, ...rootCertificates].join("\n"),
     "hosts.json": JSON.stringify(hosts),
-    "sitecustomize.py": PYTHON_TEXT,
     [NODE_FILE]: NODE_TEXT,
   };
   await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(directory, name), text)));
+  await copyPythonHook(join(import.meta.dirname, "idemproof_proxy"), directory);
   return join(directory, "bundle.pem");
 }
 

@@ -3,17 +3,17 @@
  * dormant until it is switched on.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { copyFile, mkdir, readdir, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readdir } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { copyBaseOf } from "../../core/user-paths.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
+import { copyPythonHook } from "../python/python-hook.ts";
 import { withoutLinks } from "../sandbox/paths.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
-import { PYTHON_HOOK } from "./python/hook.ts";
 
 const PREFIX = "idemproof-lines-";
 /** A service that polls in a tight loop must not fill the disk. */
@@ -40,7 +40,7 @@ export class LineHook implements Disposable {
     const directory = await reaper.makeDirectory(PREFIX);
     const own = join(import.meta.dirname, "node");
     await mkdir(join(directory, "loaded"));
-    await writeFile(join(directory, "sitecustomize.py"), PYTHON_HOOK);
+    await copyPythonHook(join(import.meta.dirname, "idemproof_lines"), directory);
     for (const file of await readdir(own))
       if (file.endsWith(".cjs")) await copyFile(join(own, file), join(directory, file));
     const hook = new LineHook(reaper, directory, project);

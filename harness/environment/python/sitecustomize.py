@@ -2,6 +2,7 @@
 
 A hook is a package `idemproof_*` with two members. `start()` runs at once. `PATCHES` maps the name of a module to
 a function that patches it. That function runs when the user's code imports the module, so a hook loads no library.
+This folder then leaves `sys.path`, unless the hook sets `STAYS_ON_PATH`.
 """
 
 import contextlib
@@ -42,11 +43,12 @@ class PatchOnImport:
         return spec
 
 
-def load_hook() -> None:
+def load_hook() -> ModuleType:
     """Import the package in this folder, and start it."""
     hook = importlib.import_module(next(name for name in os.listdir(HERE) if name.startswith("idemproof_")))
     sys.meta_path.insert(0, PatchOnImport(hook.PATCHES))
     hook.start()
+    return hook
 
 
 def run_next_sitecustomize() -> None:
@@ -59,6 +61,8 @@ def run_next_sitecustomize() -> None:
 
 
 try:
-    load_hook()
+    loaded = load_hook()
 finally:
     run_next_sitecustomize()
+if getattr(loaded, "STAYS_ON_PATH", False):
+    sys.path.insert(0, HERE)

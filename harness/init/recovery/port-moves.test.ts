@@ -14,6 +14,7 @@ test.each<[string, string, object]>([
   ["npm start", 'option("--listen", 8123)', { command: "npm start -- --listen ${port}" }],
   ["exec ./shop -l :8123 -n 81234", "", { command: "exec ./shop -l :${port} -n 81234" }],
   ["exec node main.js", "listen(8123)", { files: { "port.cjs": expect.stringContaining("!= 8123") } }],
+  ["exec python3 app.py", "run(port=8123)", { files: { "sitecustomize.py": expect.stringContaining("fixed=8123") } }],
   ["exec python3 main.py", "run(port=8123)", { env: { PYTHONPATH: "${files}", PORT: "${port}" } }],
 ])("for %j with the code %j, the first move is the one that the code suggests", async (command, code, start) => {
   const files = new ProjectFiles(await temporaryFiles({ "main.go": code }));

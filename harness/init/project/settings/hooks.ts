@@ -1,4 +1,6 @@
 /** Small files that a service loads before its own code, if no variable can change an address in that code. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { type Read, readVariables } from "./read-variables.ts";
 
@@ -9,25 +11,13 @@ prototype.listen = function (...all) {
   return listen.call(this, free, "127.0.0.1", ...all.filter((one) => typeof one === "function"));
 };
 `;
-export const PYTHON_PORT = `import os, socket
-free = int(os.environ.get("PORT", 0))
-def bind(self, at, bind=socket.socket.bind):
-    return bind(self, ("127.0.0.1", free) if self.family == socket.AF_INET and at[1] == FIXED else at)
-socket.socket.bind = bind
-`;
+export const PYTHON_PORT = textOf("fixed_port.py").replace("fixed=free", "fixed=FIXED");
 const NODE_REDIS = `const { prototype } = require("node:net").Socket, { connect } = prototype;
 prototype.connect = function (...all) {
   const [to] = all.flat();
   if (to?.port == 6379) Object.assign(to, { host: "\${redis.host}", port: \${redis.port} });
   return connect.apply(this, all);
 };
-`;
-const PYTHON_REDIS = `import functools, redis, redis.asyncio
-def redirected(made):
-    run = {"host": "\${redis.host}", "port": \${redis.port}, "password": None}
-    return functools.wraps(made)(lambda self, **options: made(self, **{**options, **run}))
-for kind in redis.Connection, redis.asyncio.Connection:
-    kind.__init__ = redirected(kind.__init__)
 `;
 
 export function hasFixedRedis(files: ProjectFiles, libraries: string): boolean {
@@ -54,4 +44,8 @@ prototype.connect = function (...all) {
 }
 
 /** Python loads this file by itself, if `PYTHONPATH` has its folder. */
-export const PYTHON_REDIS_FILES = { "sitecustomize.py": PYTHON_REDIS };
+export const PYTHON_REDIS_FILES = { "sitecustomize.py": textOf("fixed_redis.py") };
+
+function textOf(file: string): string {
+  return readFileSync(join(import.meta.dirname, file), "utf8");
+}

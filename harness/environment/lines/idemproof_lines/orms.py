@@ -1,15 +1,25 @@
-/** The part of the Python hook for ORMs that send a statement in another thread or task, or long after the line that caused it. */
-export const ORMS = `
+"""Finds the lines for ORMs that send a statement in another thread or task, or long after the line that caused it."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import weakref
+from typing import Any, Iterable
+
+from .frames import Frames, carried, flushed, origin
+from .notes import is_on
 
 # By the state of an object of SQLAlchemy: the lines that first changed it since its last flush.
-changes = weakref.WeakKeyDictionary()
+changes: weakref.WeakKeyDictionary[object, Frames] = weakref.WeakKeyDictionary()
 
 
-def carry_through(owner, method):
+def carry_through(owner: type, method: str) -> None:
+    """Pass the lines that await a method on to the thread or task that does its work."""
     original = getattr(owner, method)
 
     @functools.wraps(original)
-    async def carrying(*args, **kwargs):
+    async def carrying(*args: Any, **kwargs: Any) -> Any:
         if not is_on():
             return await original(*args, **kwargs)
         outer = carried.get()
@@ -22,10 +32,11 @@ def carry_through(owner, method):
     setattr(owner, method, carrying)
 
 
-def sqlalchemy_state(module):
+def patch_sqlalchemy_state(module: Any) -> None:
+    """Remember the lines that first change an object."""
     modified = module.InstanceState._modified_event
 
-    def _modified_event(self, *args, **kwargs):
+    def _modified_event(self: Any, *args: Any, **kwargs: Any) -> Any:
         with contextlib.suppress(Exception):
             if is_on() and self not in changes:
                 changes[self] = origin()
@@ -34,11 +45,12 @@ def sqlalchemy_state(module):
     module.InstanceState._modified_event = _modified_event
 
 
-def sqlalchemy_flush(module):
+def patch_sqlalchemy_flush(module: Any) -> None:
+    """Give the statements of a flush the lines that changed its objects."""
     name = "_save_obj" if hasattr(module, "_save_obj") else "save_obj"
     save = getattr(module, name)
 
-    def save_obj(mapper, states, *args, **kwargs):
+    def save_obj(mapper: object, states: Iterable[object], *args: Any, **kwargs: Any) -> Any:
         if not changes:
             return save(mapper, states, *args, **kwargs)
         states, outer = list(states), flushed.get()
@@ -54,10 +66,11 @@ def sqlalchemy_flush(module):
     setattr(module, name, save_obj)
 
 
-PATCHES.update({
-    "asgiref.sync": lambda module: carry_through(module.SyncToAsync, "__call__"),
-    "sqlalchemy.ext.asyncio.session": lambda module: carry_through(module._AsyncSessionContextManager, "__aexit__"),
-    "sqlalchemy.orm.state": sqlalchemy_state,
-    "sqlalchemy.orm.persistence": sqlalchemy_flush,
-})
-`;
+def patch_sqlalchemy_async(module: Any) -> None:
+    """Carry the lines to the task that commits at the end of an `async with`."""
+    carry_through(module._AsyncSessionContextManager, "__aexit__")
+
+
+def patch_asgiref(module: Any) -> None:
+    """Carry the lines to the thread in which Django's async ORM runs a query."""
+    carry_through(module.SyncToAsync, "__call__")

@@ -1,0 +1,32 @@
+"""Notes which lines of a service send its statements and calls, as `node/hook.cts` does. It needs Python 3.7."""
+
+import contextlib
+
+from . import drivers, orms, sqlite
+from .settings import SETTINGS
+
+PATCHES = {
+    "aiohttp.client": drivers.patch_aiohttp,
+    "aiomysql.connection": drivers.patch_mysql,
+    "aiosqlite.core": sqlite.patch_aiosqlite,
+    "asgiref.sync": orms.patch_asgiref,
+    "asyncpg": drivers.patch_asyncpg,
+    "http.client": drivers.patch_http_client,
+    "httpx": drivers.patch_httpx,
+    "MySQLdb.connections": drivers.patch_mysql,
+    "psycopg": drivers.patch_psycopg,
+    "psycopg2": drivers.patch_psycopg2,
+    "pymysql.connections": drivers.patch_mysql,
+    "redis.asyncio.connection": drivers.patch_redis,
+    "redis.connection": drivers.patch_redis,
+    "sqlalchemy.ext.asyncio.session": orms.patch_sqlalchemy_async,
+    "sqlalchemy.orm.persistence": orms.patch_sqlalchemy_flush,
+    "sqlalchemy.orm.state": orms.patch_sqlalchemy_state,
+    "sqlite3.dbapi2": sqlite.patch_sqlite,
+}
+
+
+def start() -> None:
+    """Tell Idemproof that this process has loaded the hook."""
+    with contextlib.suppress(Exception):
+        open(SETTINGS["loaded"], "w").close()
