@@ -151,3 +151,9 @@ test("a key that has run again only in the clean play of its repeat does not pas
     "inconclusive",
   );
 });
+
+test("an empty column prevents a pass only if the run had that column", () => {
+  const verdictWith = (situations: typeof SITUATION_IDS | readonly Played[]) =>
+    judged(route([order()], right(), { gaps: [], situations })).verdict;
+  expect([verdictWith(SITUATION_IDS), verdictWith(PLAYED)]).toEqual(["inconclusive", "pass"]);
+});

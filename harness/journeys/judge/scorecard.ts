@@ -79,9 +79,10 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
     ...gapsOf(group).map((gap) => ofGap(gap, hasTrial(gap.situation))),
   ];
   const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
-  // Histories of earlier releases do not record why a cell has no trial, so their empty cells do not prevent a pass.
-  const state = group.facts.gaps === undefined ? "limit" : "undecided";
-  return [...all, ...empty.map((situation): Evidence => ({ situation, state, reason: NO_TRIAL }))];
+  // An empty cell prevents a pass only if the run had that column. Histories without `gaps` had no scorecard at all.
+  const columns: readonly SituationId[] = group.facts.situations ?? (group.facts.gaps ? SITUATION_IDS : []);
+  const stateOf = (situation: SituationId) => (columns.includes(situation) ? "undecided" : "limit");
+  return [...all, ...empty.map((situation): Evidence => ({ situation, state: stateOf(situation), reason: NO_TRIAL }))];
 });
 
 function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evidence {

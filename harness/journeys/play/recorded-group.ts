@@ -2,7 +2,7 @@
 
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import type { CellGap } from "../../model/run/scorecard.ts";
+import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { rulesOf } from "../../runner/tables/table-rules.ts";
@@ -39,6 +39,7 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
       requests: { ...facts.requests, ...Object.fromEntries(members) },
       missedTrials: [...new Set(gaps.flatMap(({ trial }) => trial ?? []))],
       gaps: [...gaps],
+      situations: SITUATION_IDS,
       varying: plays.varying,
       varyingWith: plays.varyingWith,
       ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(plays) } }),

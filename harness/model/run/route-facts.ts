@@ -49,6 +49,8 @@ export interface RouteFacts {
   readonly missedTrials?: readonly string[];
   /** Why cells in this route's row of the scorecard lack trials. Absent in older histories. */
   readonly gaps?: readonly CellGap[];
+  /** The columns that the scorecard had during the run, so that adding a column does not change a stored verdict. */
+  readonly situations?: readonly SituationId[];
   /** The request seems to come from a scheduler, which sends it again even after a success. */
   readonly isScheduled?: true;
   /** The key field is known to be an idempotency key, and not the id of an object. */

@@ -174,7 +174,7 @@ export interface AfterRepeats {
   readonly raised?: RaisedAmount;
   /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */
   readonly objects?: number;
-  /** The service is still well below its limit. If absent, it accepts exactly one more request. */
+  /** The trial does not aim at a limit. If absent, the service accepts exactly one more request. */
   readonly hasRoom?: true;
 }
 
