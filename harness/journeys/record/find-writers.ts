@@ -28,7 +28,7 @@ export interface Writer {
 
 /**
  * Splits a recording before each request that wrote before responding. Each part causes its own changes, so the
- * parts can be replayed in any order. A request from an in-process suite has its own rows, and forms its own part.
+ * parts can be replayed in any order. Each independent sequence of requests from a test suite also starts a new part.
  */
 export function stretchesOf(target: RestorableTarget, all: readonly JourneyRequest[]): readonly Stretch[] {
   const stretches: JourneyRequest[][] = [];
