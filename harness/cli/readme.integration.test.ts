@@ -95,7 +95,7 @@ describe("the commands of the README and the manual", () => {
   });
 });
 
-test.each(["README.md", "docs/start/targets.md"])("the target file in %s has no mistakes", async (name) => {
+test.each(["docs/start/targets.md"])("the target file in %s has no mistakes", async (name) => {
   const [, text = ""] = /^```yaml\n([\s\S]*?)^```/m.exec(await readFile(join(PROJECT, name), "utf8")) ?? [];
   const path = join(directory, "target.yaml");
   await writeFile(path, text);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { exitCodeOf } from "../core/exit.ts";
 import { conclude } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
 import { mergedLoad } from "./merged-load.ts";
@@ -57,6 +58,12 @@ test("a search says whether effects stayed single beyond the rate that it found"
   expect(concluded(steps, [], { mode: "search" }).headline[1]).toBe(
     "No duplicate in 412,000 operations. Effects stayed single at 400 operations/s too.",
   );
+});
+
+test("a service that sustains no rate, or stays down, gets the exit code of a missed threshold", () => {
+  const slow = concluded([stepOf(25, { kind: "search", latencyMs: 5_000 })], [], { mode: "search" });
+  const down = concluded([stepOf(25)], [], { stillDown: "a plain request got 500" });
+  expect([exitCodeOf(slow.result), exitCodeOf(down.result)]).toEqual([4, 4]);
 });
 
 test("shed load passes, unless a threshold limits it", () => {

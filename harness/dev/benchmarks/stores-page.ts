@@ -44,7 +44,7 @@ const SKIP_KEYS = `## When to skip keys altogether
 
 Keys are needed when a second call to another service would do harm, when a retry must get exactly the first response, or
 when the client cannot choose the id. Webhooks and messages bring a key with them:
-[store their id with the effect](../../docs/guides/webhooks.md).`;
+[store their id with the effect](../../docs/guides/jobs.md#webhooks).`;
 
 export function storesPage({ command, runs, bench }: StoresResults): string {
   const measured = (name: string): BenchTarget | undefined => bench.targets.find(({ target }) => target === name);

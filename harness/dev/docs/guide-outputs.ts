@@ -3,13 +3,13 @@
  * It rewrites each shown line that is no longer true. Read the difference: the text around the line may be wrong too.
  */
 import { writeFileSync } from "node:fs";
-import { guideNames, readGuide, shownIn } from "./guide.ts";
+import { guideNames, readGuide, SCORECARD, shownIn } from "./guide.ts";
 import { runGuide } from "./guide-run.ts";
 import { refreshed } from "./shown-lines.ts";
 
 const chosen = process.argv.slice(2);
 
-for (const name of chosen.length > 0 ? chosen : guideNames()) {
+for (const name of chosen.length > 0 ? chosen : [...guideNames(), SCORECARD]) {
   const outputs = await runGuide(readGuide(name));
   process.stdout.write(`== ${name}\n${outputs.join("\n")}`);
   const guide = readGuide(name);

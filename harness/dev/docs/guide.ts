@@ -13,6 +13,9 @@ import { PROJECT } from "../testing/command.ts";
 const GUIDES = join(PROJECT, "docs", "guides");
 const BLOCK = /^(?:<!-- (save|from): (\S+) -->\n\n?)?```(\w*)\n([\s\S]*?)^```/gm;
 
+/** The name of docs/start/scorecard.md, which marks its blocks as a guide does. */
+export const SCORECARD = "scorecard";
+
 export interface Block {
   readonly language: string;
   readonly text: string;
@@ -39,7 +42,7 @@ export function guideNames(): readonly string[] {
 }
 
 export function readGuide(name: string): Guide {
-  const path = join(GUIDES, `${name}.md`);
+  const path = join(name === SCORECARD ? join(PROJECT, "docs", "start") : GUIDES, `${name}.md`);
   const page = readFileSync(path, "utf8");
   const blocks = [...page.matchAll(BLOCK)].map(
     ({ 0: whole, 1: mark, 2: file, 3: language = "", 4: text = "", index }) => ({

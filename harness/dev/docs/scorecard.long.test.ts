@@ -1,0 +1,28 @@
+// @module-tag toxiproxy
+/** Runs each example of docs/start/scorecard.md alone, so that the examples can take turns in CI. */
+import { expect, test } from "vitest";
+import type { Report } from "../../report/report.ts";
+import { readGuide, SCORECARD, shownIn, stepsOf } from "./guide.ts";
+import { runGuide } from "./guide-run.ts";
+import { missingLines } from "./shown-lines.ts";
+
+const page = readGuide(SCORECARD);
+const copyCommand = /^cp .*\n/m.exec(page.page)?.[0] ?? "";
+const examples = shownIn(page).map(({ text, step }) => {
+  const block = stepsOf(page)[step] ?? expect.fail("an output stands before the first command");
+  return [/^BUG=(\S+)/.exec(block.text)?.[1] ?? "none", block, text] as const;
+});
+
+test.each(examples)(
+  "the bug %s gives the output and the cell of its section",
+  { timeout: 400_000 },
+  async (bug, block, shown) => {
+    const commands = [copyCommand + block.text, "cat reports/latest/report.json\n"];
+    const [output = "", json = ""] = await runGuide({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
+    const advice = `If this output is right, run \`npm run docs:outputs -- ${SCORECARD}\``;
+    expect(missingLines(shown, output), `${output}\n${advice}`).toEqual([]);
+    const { verdict, routes }: Report = JSON.parse(json);
+    if (bug === "none") expect(verdict, output).toBe("pass");
+    else expect(routes?.[0]?.cells?.find(({ situation }) => situation === bug)?.state, output).toBe("fail");
+  },
+);
