@@ -17,13 +17,14 @@ const TABLES = `
   create table if not exists quotas (name text primary key, used int);
   create table if not exists traffic (id serial primary key, name text, path text, body text);
   create table if not exists sessions (id uuid primary key, name text);
-  create table if not exists search_index (id serial primary key, reference text);
+  create table if not exists search_index (id serial primary key, reference text, source text);
   insert into accounts values ('shop', 0, 0, now()) on conflict do nothing;
   insert into quotas values ('shop', 0) on conflict do nothing;
   commit`;
+/** Each order gets one row, whether or not the job runs between two orders with the same reference. */
 const INDEX = `
-  insert into search_index (reference)
-  select reference from orders where not exists (select from search_index where reference = orders.reference)`;
+  insert into search_index (reference, source)
+  select reference, md5(id::text) from orders where md5(id::text) not in (select source from search_index)`;
 const CREDIT = "update accounts set balance = balance + $1, version = version + 1, updated_at = clock_timestamp()";
 
 interface Order {
