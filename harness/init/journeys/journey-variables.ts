@@ -2,11 +2,15 @@
  * The variables of a service that its own test drives. The test expects the behaviour of the code as it is, so the file
  * sets only what the service cannot do without. A failed start or test shows what that is.
  */
+
+import { spawnSync } from "node:child_process";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { plainSettingsIn, testEnvFilesIn, testSettingsIn } from "../../journeys/record/suite/suite-variables.ts";
 import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
 import { emptyAddresses, optionalAddresses } from "../project/settings/optional-features.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
-import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
+import { isProviderKey, isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
 import type { Service } from "../start/service.ts";
 
 const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
@@ -21,7 +25,10 @@ export function forJourneys(service: Service, options: InitOptions): Service {
     ({ name }) => !name.startsWith("IDEMPROOF_") && name !== options.recordVariable,
   );
   const isCopied = (one: Variable): boolean => one.isCopied === true && options.envFile === undefined;
-  const variables = all.filter((one) => !(isCopied(one) && one.name in process.env));
+  const ofTests = options.recordCommand === undefined ? {} : committedTestSettings(service.project.files);
+  const variables = all
+    .filter((one) => !(isCopied(one) && one.name in process.env))
+    .map((one) => withValueIn(ofTests, one));
   // A saved journey sends the made-up secrets instead of the recorded ones.
   const isTest = options.recordCommand !== undefined;
   const withheld = variables.filter((one) =>
@@ -47,6 +54,22 @@ function providersOf({ project, variables, plain }: Service, reads: readonly Rea
     (one) => (all.length <= PROVIDERS_MAX && !optional.includes(one)) || named.includes(one.value),
   );
   return { needed, optional: [...all.filter((one) => !needed.includes(one)), ...emptyAddresses(all, reads, [])] };
+}
+
+/** Only files that Git tracks count, because their values go into the target file, and others may hold real secrets. */
+function committedTestSettings(files: ProjectFiles): Readonly<Record<string, string>> {
+  const isTracked = (path: string): boolean =>
+    spawnSync("git", ["ls-files", "--error-unmatch", "--", path], { cwd: files.directory }).status === 0;
+  return plainSettingsIn(testSettingsIn(files, testEnvFilesIn(files).filter(isTracked)));
+}
+
+/** A made-up secret may have the wrong form, as for an RSA key. The value of the tests has the right one. */
+function withValueIn(settings: Readonly<Record<string, string>>, variable: Variable): Variable {
+  const { name, value: guess } = variable;
+  const value = settings[name];
+  const isGuess = /idemproof/i.test(guess) && !guess.includes("${") && !guess.includes(NO_HOST);
+  if (value === undefined || !isGuess || isProviderKey(name)) return variable;
+  return { ...variable, value, why: "as in the env file of the tests" };
 }
 
 function isNeedless(variable: Variable, reads: readonly Read[]): boolean {

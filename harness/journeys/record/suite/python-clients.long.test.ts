@@ -128,9 +128,12 @@ async function routesOf(
   });
   const directory = await temporaryFiles({ ...files, "wallet.py": WALLET, "target.yaml": target });
   const args = ["run", "target.yaml", "--quick", "--only", "duplicates-against-slow-handler", "--report-dir", "out"];
-  const { code, stdout, stderr } = await idemproof(args, { directory, env: { IDEMPROOF_SUITE_KEY: "of-this-test" } });
+  const { code, stdout, stderr } = await idemproof([...args, "--update-routes"], {
+    directory,
+    env: { IDEMPROOF_SUITE_KEY: "of-this-test" },
+  });
   expect(code, stdout + stderr).toBe(1);
-  expect(stdout).not.toContain("without the hook");
+  expect(stdout).not.toContain("only its failing tests");
   const { routes = [] }: Report = JSON.parse(await readFile(join(directory, "out", "report.json"), "utf8"));
   return Object.fromEntries(
     routes.flatMap(({ route, result, reason, isUnreached }) =>

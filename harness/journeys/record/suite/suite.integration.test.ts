@@ -123,8 +123,14 @@ test("a race fails on the rows of a test, and the suite reaches nothing of the u
   expect(await readdir(directory)).not.toContain("written-by-a-test");
 });
 
-test("its repaired twin passes, and a route that the real service refuses is listed", async () => {
+test("its repaired twin passes, once the snapshot lists the routes that do not replay", async () => {
   const directory = await project("for update");
+  const first = await run(directory);
+  expect([first.code, first.routes["POST /refunds"]?.result], first.output).toEqual([3, "inconclusive"]);
+  await run(directory, "--update-routes");
+  expect(await readFile(join(directory, "tests.routes.yaml"), "utf8")).toMatch(
+    /not replayed:.*\n  POST \/refunds: .*403/s,
+  );
   const { code, output, routes } = await run(directory);
   expect(code, output).toBe(0);
   expect(routes).toEqual({
@@ -146,15 +152,15 @@ test("its repaired twin passes, and a route that the real service refuses is lis
   ).toEqual([]);
   for (const text of [output, texts.get("report.html"), texts.get("report.md"), texts.get("junit.xml")])
     expect(text).toContain("1 of 4 routes tested");
-});
+}, 300_000);
 
-test("the suite runs again only when its tests or the schema change", async () => {
+test("the suite runs again only when its tests or the code of the service change", async () => {
   const directory = await project("for update");
   const hasRunSuite = async () => (await run(directory, "--route", "/coupons")).hasRunSuite;
   expect([await hasRunSuite(), await hasRunSuite()]).toEqual([true, false]);
   await appendFile(join(directory, "tests/api.mjs"), "\n");
   expect(await hasRunSuite()).toBe(true);
-  await writeFile(join(directory, "app.mjs"), APP.replace("amount int", "amount int, reason text"));
+  await writeFile(join(directory, "app.mjs"), APP.replace("values (5)", "values (6)"));
   expect(await hasRunSuite()).toBe(true);
 }, 300_000);
 
@@ -162,17 +168,20 @@ test.each([
   ["in any case", "true", "also without the hook"],
   ["only with the hook", "process.env.PGAPPNAME", "the hook may change the results of the suite tests"],
 ])("a suite that fails %s still gives its requests, and the run says so", async (_, condition, words) => {
-  const { code, output } = await run(await project("for update", suiteOf(`if (${condition}) process.exit(1);`)));
+  const { code, output } = await run(
+    await project("for update", suiteOf(`if (${condition}) throw new Error("timed out");`)),
+    "--update-routes",
+  );
   expect(code, output).toBe(0);
   expect(output).toContain(words);
 });
 
-test("a suite on another database gets a clear message", async () => {
+test("a suite whose writes are all refused gets a message with the refusal", async () => {
   const suite = `import { build } from "../app.mjs";
-    await build({ inTransaction: async () => ({}), hasRefunds: true }).inject({ method: "POST", url: "/refunds" });`;
+    await build({}).inject({ method: "POST", url: "/refunds" });`;
   const { code, output } = await run(await project(" ", suite));
   expect(code, output).toBe(3);
-  expect(output).toContain("wrote nothing to the run's PostgreSQL. It seems to use another database");
+  expect(output).toContain("POST /refunds: no test gets a success from it. The first one got 403");
 });
 
 test("init finds out that a command is a suite, and a smoke test can stand beside it", async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { failureCountIn } from "./test-results.ts";
+import { failureCountIn, firstErrorIn } from "./test-results.ts";
 
 test.each([
   ["Ran 91 tests in 2.0s\n\nFAILED (failures=1, errors=2, skipped=4, expected failures=5)", 3],
@@ -10,4 +10,22 @@ test.each([
   ["50 passed in 3.21s", 0],
 ])("the summary %j has %i failing tests", (output, count) => {
   expect(failureCountIn(output)).toBe(count);
+});
+
+test.each([
+  ["pytest", "ERROR collecting\n    raise KeyError(key)\nE   KeyError: 'DB_HOST'\n==== 1 error", "KeyError: 'DB_HOST'"],
+  [
+    "pydantic",
+    "E   pydantic.ValidationError: 1 error\nE   smtp_host\n",
+    "pydantic.ValidationError: 1 error\nsmtp_host",
+  ],
+  ["Jest", "  ● Test suite failed to run\n\n    JWT_KEY is required\n\n  TypeError: later", "JWT_KEY is required"],
+  [
+    "node --test",
+    "not ok 1\n  error: 'expected 201, got 400'\n  stack: |-\n# fail 1",
+    "error: 'expected 201, got 400'",
+  ],
+  ["a shell", "> jest\nsh: 1: jest: not found\n", "sh: 1: jest: not found"],
+])("the first error is found in the output of %s", (_, output, error) => {
+  expect(firstErrorIn(output)).toBe(error);
 });

@@ -15,7 +15,7 @@ const COUNT = /\d+(?= (failed|failing|errors?)\b)|(?<=((?<!expected )failures|er
 /** Test runners put these marks before the lines of an error. */
 const PREFIX = /^\s*(E {2,}|# )?/;
 const EXCEPTION = /^([\w.$]*(Error|Exception)\b( \[\w+\])?|error|FATAL|[\w.]+\.(exceptions|errors)\.\w+): +[^|\s]/;
-const STACK_LINE = /^(at |File "|[-_=]{3}|$)/;
+const STACK_LINE = /^(at |stack: |File "|[-_=]{3}|$)/;
 const ERROR_LINES = 8;
 const LINE_CHARACTERS_MAX = 300;
 

@@ -6,7 +6,7 @@ import { hash } from "node:crypto";
 
 /** These statements reach beyond the database of their connection. */
 const OF_THE_SERVER =
-  /\b(?:create|drop|alter)\s+(database|role|user|group|system|tablespace)\s+(?:if\s+exists\s+)?("[^"]*"|[^\s;]*)|\b(?:drop|reassign)\s+owned\b|\bpg_(?:terminate|cancel)_backend\b/gi;
+  /(?<=(?:^|;|\b(?:begin|then|else))\s*)\b(?:create|drop|alter)\s+(database|role|user|group|system|tablespace)\s+(?:if\s+exists\s+)?("[^"]*"|[^\s;]*)|\b(?:drop|reassign)\s+owned\b|\bpg_(?:terminate|cancel)_backend\b/gi;
 const COMMENT = /--.*|\/\*[\s\S]*?\*\//g;
 
 /** A connection to any other database, also to `postgres`, gets a database of the run in its place. */
