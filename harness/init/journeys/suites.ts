@@ -34,7 +34,7 @@ type Kind = "command" | "suite";
 const TEST_RUNNER = /\b(pytest|unittest|jest|vitest|mocha|tap|ava|tox)\b|[ -]test\b(?![/.])/;
 /** What a test says if it expects a running service, and finds none. */
 const LACKS_SERVICE =
-  /IDEMPROOF_URL|BASE_URL|API_URL|Invalid URL|parse URL|fetch failed|MissingSchema|Connect(ion)?Error\b|ECONNREFUSED(?!.*:(5432|3306|6379))/;
+  /IDEMPROOF_URL|BASE_URL|API_URL|Invalid URL|parse URL|fetch failed|MissingSchema|\bConnect(ion)?Error\b|ECONNREFUSED(?!.*:(5432|3306|6379))/;
 
 /** Tries the more likely kind first, and the other kind only if the first try suggests it. */
 export async function provedEitherWay(given: Given, name: string, session: Session, provers: Provers): Promise<Proof> {

@@ -5,6 +5,7 @@ import { ranked, type Written } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { scratchCopy } from "../project/databases/scratch-copy.ts";
 import { isSubcommand } from "../project/documented-commands.ts";
 import { withStoresInCopy } from "../project/settings/edited-copy.ts";
 import { withoutRaisedLimit } from "../project/settings/own-limiter.ts";
@@ -12,6 +13,7 @@ import { withStoresInBuild } from "../project/stacks/go-overlay.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/service.ts";
+import { askedVariables } from "./asked-for.ts";
 import { isProposed, noted, otherCommands } from "./guesses.ts";
 import { type Change, causesOf, changed, type Lead, mayLackTable, namesMissingTable, outputOf } from "./lead.ts";
 import { errorsOf } from "./named-cause.ts";
@@ -43,7 +45,11 @@ const COMMANDS_MAX = 2;
 export function evidentLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   if (!mayChange(failure, given)) return [];
   const leads = [
-    lead("stores", wantsOtherStore, () => [...inCopy(given, service), ...inBuild(given, service)]),
+    lead("stores", wantsOtherStore, () => [
+      ...inScratch(failure, given, service),
+      ...inCopy(given, service),
+      ...inBuild(given, service),
+    ]),
     lead("config", says(NO_CONFIG), () => inCopy(given, service)),
     lead("copy", says(NO_FILE), () => inProject(given)),
     lead("usage", says(USAGE), () => withSubcommands(outputOf(failure), given, service)),
@@ -60,6 +66,9 @@ export function lastLeads(failure: Failure, given: Given, service: Service): rea
   const changes = otherCommands(given, service, why).filter(({ command }) => !/\b(dist|build|out|lib)\//.test(command));
   const isUnsolved = (next: Failure) =>
     !wantsOtherStore(next) &&
+    (namesCommand(next) ||
+      askedVariables(errorsOf(next), Object.keys(mapIn(given.place, ["start", "env"])), service.project).length ===
+        0) &&
     !causesOf(next).some((one) => one instanceof OtherPort) &&
     takenPortIn(outputOf(next)) === undefined &&
     (isStopped(next) || next.service?.at === "start");
@@ -141,6 +150,26 @@ function inCopy(given: Given, service: Service): readonly Change[] {
   return start === null
     ? []
     : [changed(given, title, withoutOffer(start, given, service), "for a copy with the run's addresses")];
+}
+
+/** The service has ignored its variables, and has written to an SQLite file in its own folder. */
+function inScratch(failure: Failure, given: Given, { project, steps }: Service): readonly Change[] {
+  const start = mapIn(given.place, ["start"]);
+  const copy = unseenDatabaseOf(failure)?.file && scratchCopy(project.files, project.stack?.install);
+  const isPlain = isProposed(given, ["command"], steps["command"]) && !String(start["command"]).includes("&&");
+  if (!copy || !isPlain || start["beside"] !== undefined) return [];
+  const later = ["prepare", "seed", "command"].flatMap((key) =>
+    start[key] ? [[key, `${copy.entering} && ${start[key]}`]] : [],
+  );
+  const migrate = [copy.making, start["migrate"] ?? []].flat().join(" && ");
+  return [
+    changed(
+      given,
+      "a copy of the project with its own SQLite file",
+      { ...start, migrate, ...Object.fromEntries(later) },
+      "",
+    ),
+  ];
 }
 
 /** A copy lacks what is beside the project's folder. */

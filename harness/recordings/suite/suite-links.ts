@@ -15,7 +15,8 @@ import { sampleOf, sentSlotsOf, withSentSlots } from "./sent-slots.ts";
 const ORIGINS_MAX = 20;
 /** A value that a client chooses as the name of an object, such as an email address or the code of a voucher. */
 const CHOSEN_NAME = /^(?![\d.]+$)\S{3,}$/;
-const ID_IN_PATH = /^(?!v\d)[\w-]*\d[\w-]*$/;
+/** A word with one digit, such as `oauth2`, is a part of the route. */
+const ID_IN_PATH = /^\d+$|^(?=(.*\d){2})[\w-]+$|^[a-z]+[_-]\d$/i;
 const NO_TOKEN = ["authorization", "Bearer none"] as const;
 
 export class SuiteLinks implements RequestLinks {

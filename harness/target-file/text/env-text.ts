@@ -1,6 +1,9 @@
 /** The names and the syntax of env files, in the forms that dotenv libraries and shells accept. */
 
 export const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$|^env[._-](example|sample|template)$/;
+/** A variable that selects the settings for development, tests, or production. */
+export const MODE_VARIABLE =
+  /^((NODE|APP|APPLICATION|FLASK|PYTHON)_)?ENV(IRONMENT)?$|^(FLASK|APP|APPLICATION)_(CONFIG|CONFIGURATION|SETTINGS)$/;
 export const SAMPLE = /example|sample|template|dist$|tpl$/;
 const QUOTED = /"((?:\\.|[^"\\])*)"|'([^']*)'|[`“‘]([^`”’]*)[`”’]/.source;
 const LINE = new RegExp(

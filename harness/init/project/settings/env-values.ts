@@ -1,5 +1,7 @@
 /** Which values of an env file `init` may copy, and what it writes instead of the others. */
+
 import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { MODE_VARIABLE } from "../../../target-file/text/env-text.ts";
 
 /** No resolver knows this name (RFC 2606). */
 export const NO_HOST = "unset.invalid";
@@ -59,6 +61,7 @@ export function isHarmless(name: string, value: string): boolean {
 /** It has the shape of `value`, so that the service can parse it, and none of its content. */
 export function madeUpValue(name: string, value: string): string {
   if (/(^|_)PORT$/.test(name)) return `\${sharedPort.${name.toLowerCase().replaceAll(/[^a-z]/g, "")}}`;
+  if (MODE_VARIABLE.test(name) && value === "") return "development";
   if (/^\d+$/.test(value)) return "".padEnd(value.length, value.startsWith("7") ? "3" : "7");
   if (/^[\da-f]{16,}$/i.test(value)) return "".padEnd(value.length, "fedcba9876543210");
   if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)) return "12345678-1234-4234-8234-123456789012";

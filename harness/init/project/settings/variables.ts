@@ -4,7 +4,7 @@
  */
 
 import { TEST_SECRET } from "../../../detect/test-values.ts";
-import { SAMPLE } from "../../../target-file/text/env-text.ts";
+import { MODE_VARIABLE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { withDatabasesApart } from "../databases/database-names.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
 import { type Drivers, nameInFamily, storeValue, usualKind } from "../databases/store-variables.ts";
@@ -40,7 +40,7 @@ const RATE_LIMIT =
 const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
 /** The replicas must agree on these, and a mock has another address for each replica. */
 const SHOWN =
-  /(^|_)(CORS|ORIGINS?|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
+  /(^|_)(CORS|ORIGINS?|ALLOWED_HOSTS|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
 /** The service may demand these. Any other variable without a value stays unset, because a value may switch a feature on. */
 const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE)?|SALT|_SID)S?$/;
 /** The key for another service, unless it is an `OWN_KEY`. */
@@ -209,6 +209,8 @@ function addressValue(name: string, value: string): string {
 function plainVariable({ name, read, assigned }: Known, loadsEnvFiles: boolean): readonly Variable[] {
   if (assigned === undefined || !isHarmless(upperName(name), assigned.value)) return [];
   const isLoaded = assigned.mayBeLoaded && loadsEnvFiles;
-  const hasDefault = read?.fallback !== undefined && !assigned.mayBeLoaded;
+  // A default such as `None` selects no mode.
+  const lacksMode = MODE_VARIABLE.test(name) && read?.fallback === "";
+  const hasDefault = read?.fallback !== undefined && !lacksMode && !assigned.mayBeLoaded;
   return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `from ${assigned.file}`, isCopied: true }];
 }

@@ -8,6 +8,7 @@ import { pythonCommands, pythonWorkers } from "../documented-commands.ts";
 import { scheduledJobsIn } from "../scheduled-jobs.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "../settings/hooks.ts";
 import { djangoSettings } from "./django-settings.ts";
+import { flaskCommand, flaskMigration } from "./flask-setup.ts";
 import { environmentOf, inEnvironment, installedPackages } from "./python-environment.ts";
 import { gunicornCommand, productionCommand } from "./python-servers.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
@@ -76,20 +77,22 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     );
     return running(one);
   };
+  const ofFlask = wsgi && flaskMigration(files, wsgi);
   const migrate =
     server.migrate ??
     (alembic
-      ? alembicOf(files, alembic)
+      ? (ofFlask ?? alembicOf(files, alembic))
       : (declaredMigration(files) ??
         script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i) ??
-        running(schemaScript(files, /\.py$/))));
+        running(schemaScript(files, /\.py$/)) ??
+        ofFlask));
   const seed = server.seed ?? script(/^seed\w*\.py$/);
   const celery = files.find(/^(\w+)\s*=\s*(celery\.)?Celery\(/);
   const broker = /redis/i.test(libraries) ? "${redis}" : "${amqp}";
   const hooks = { ...server.files, ...(hasFixedRedis(files, libraries) && PYTHON_REDIS_FILES) };
   const hasHooks = Object.keys(hooks).length > 0;
   const paths = [...(hasHooks ? ["${files}"] : []), ...(root === "." ? [] : [root])];
-  const usable = isDeclared ? libraries : `${libraries}\n${installedPackages(files)}`;
+  const usable = isDeclared && !/^-r /m.test(listed) ? libraries : `${libraries}\n${installedPackages(files)}`;
   return {
     ...server,
     title: `${server.title}${alembic === undefined ? "" : " with Alembic"}`,
@@ -160,10 +163,16 @@ function applicationOf(files: ProjectFiles): Server | null {
   const root = rootOf(files, source);
   const application = `${moduleOf(source, root)}:${indent === "" ? variable : (called?.match[1] ?? factory)}`;
   const isFactory = indent !== "" && called === undefined;
-  const command =
-    kind === "Flask" ? `flask --app ${application} run` : `uvicorn ${application}${isFactory ? " --factory" : ""}`;
-  const wsgi = `${application}${isFactory ? "()" : ""}`;
-  return { title: kind, command: `${command} --port \${port}`, root, ...(kind === "Flask" && { wsgi }) };
+  if (kind !== "Flask")
+    return { title: kind, command: `uvicorn ${application}${isFactory ? " --factory" : ""} --port \${port}`, root };
+  const { command, env } = flaskCommand(files, application);
+  return {
+    title: kind,
+    command: `${command} --port \${port}`,
+    env,
+    root,
+    wsgi: `${application}${isFactory ? "()" : ""}`,
+  };
 }
 
 /** A server without a framework that `init` knows. */

@@ -30,10 +30,11 @@ test("a user and an object of a fixture are borrowed from the requests of other 
   expect(routes, output).toEqual({ "POST /signup": "pass", "POST /vouchers": "pass", [REDEEM]: "fail" });
 });
 
-test("the rows in a test's own schema stand for those of the service", async () => {
-  const suite = `await inPostgres(undefined, "test_1");
-    const store = await inPostgres(undefined, "test_2");
-    await inPostgres(undefined, "test_3");
+test("the rows in a test's own schema, at a fixed address, stand for those of the service", async () => {
+  const suite = `const fixed = { connectionString: "postgres://shop:secret@localhost:5432/shop_ci" };
+    await inPostgres(fixed, "test_1");
+    const store = await inPostgres(fixed, "test_2");
+    await inPostgres(fixed, "test_3");
     await store.add("vouchers", "v-77", "of a fixture");
     await post(build(store), "/vouchers/v-77/redeem");`;
   const { routes, output } = await runVouchers(await voucherProject(suite));

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { grouped } from "../../../core/grouped.ts";
 import { EMBEDDED } from "../../../environment/backend.ts";
 import { Environment } from "../../../environment/environment.ts";
+import { isErrorLine, mainErrorIn } from "../../../environment/process/log-errors.ts";
+import { logText } from "../../../environment/process/log-excerpt.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
+import { redacted } from "../../../model/target/secrets.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
@@ -18,6 +21,7 @@ import { runSuite } from "./run-suite.ts";
 import { SavedHarvest } from "./saved-harvest.ts";
 
 const REASONS_MAX = 5;
+const ERROR_CHARACTERS_MAX = 300;
 
 /** The environments of a run share one run of the suite. */
 const newHarvests = new WeakMap<JourneyFile, Promise<Harvest>>();
@@ -56,12 +60,24 @@ export async function recordSuite(
       .map(([route, [{ reason }]]) => `\n  ${route}: ${reason}`);
     const found = "the real service accepted no writing request of the suite";
     const fix =
-      "Give it the settings of the tests in start.env, or record a test that sends requests to $IDEMPROOF_URL";
-    throw new TestFailure("not-ready", `journeys.${name}: ${found}. ${fix}${lines.join("")}`);
+      "Give it the settings of the tests in start.env (with init: --env NAME=VALUE), or record a test that sends requests to $IDEMPROOF_URL";
+    throw new TestFailure(
+      "not-ready",
+      `journeys.${name}: ${found}. ${fix}${lines.join("")}${await serviceErrorOf(stage)}`,
+    );
   }
   if (harvest.accepted === undefined) await file.write({ ...harvest, accepted: routesIn(played) });
   for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
   return { exchanges, end: last.settled, hasUpgrades: false, suite: { gaps, notes: harvest.notes } };
+}
+
+/** A line for an error message, or "". A 500 seldom names its cause, but the log of the service does. */
+async function serviceErrorOf({ running, secrets }: Stage): Promise<string> {
+  const lines = (await logText(join(running.folder?.logs ?? "", "replica-0.log"))).split("\n");
+  const error = mainErrorIn(lines.filter(isErrorLine).join("\n"));
+  return error === undefined
+    ? ""
+    : `\n  the service logged: ${redacted(error, secrets).slice(0, ERROR_CHARACTERS_MAX)}`;
 }
 
 function routesIn({ exchanges }: Replayed): readonly string[] {

@@ -1,16 +1,19 @@
 /** Runs a suite with the hooks, in an environment that ends with it. So the suite may reset every store that it finds. */
+
 import { join } from "node:path";
 import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import { NO_SANDBOX } from "../../../environment/sandbox/sandbox.ts";
 import { tellingCount } from "../request-count.ts";
 import { Collector } from "./collector.ts";
+import { copyMysqlDatabase } from "./database/mysql-copies.ts";
 import { schemaDigestOf } from "./database/test-rows.ts";
 import type { Harvest } from "./harvest.ts";
 import { HookFolder } from "./hooks/hook-folder.ts";
 import { failureOf, NoRequests } from "./suite-failure.ts";
 import { runSuiteCommand, type SuiteEnd, type SuiteSetting } from "./suite-process.ts";
 import { routeNamerFor } from "./suite-routes.ts";
+import { TEST_SUFFIX } from "./suite-variables.ts";
 import { projectOf } from "./test-files.ts";
 import { READS } from "./ways.ts";
 
@@ -38,7 +41,9 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
     () => collector.count,
     (count) => tell(`running the suite ${name}: ${count}`),
   );
-  const hooked = await run(hooks.hooked(suite)).finally(() => counting[Symbol.dispose]());
+  const hooked = await withMysqlCopies(running, () => run(hooks.hooked(suite))).finally(() =>
+    counting[Symbol.dispose](),
+  );
   const { harvest, count: requests } = collector;
   if (harvest.ways.length === 0 && harvest.log.every(({ method }) => READS.test(method)))
     throw await failureOf(subject, hooked, requests, harvest.gaps, target);
@@ -48,6 +53,15 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
   };
   const notes = hooked.hasPassed ? [] : [await noteOnFailure(name, hooked, runPlain)];
   return { ...harvest, schema, requests, notes: [...harvest.notes, ...notes] };
+}
+
+/** A suite may add the suffix to the name of its database once more. Only its error shows any other name that it needs. */
+async function withMysqlCopies(running: RunningTarget, run: () => Promise<SuiteEnd>): Promise<SuiteEnd> {
+  for (const times of [1, 2]) await copyMysqlDatabase(running, (main) => main + TEST_SUFFIX.repeat(times));
+  const first = await run();
+  const [, missing] = /Unknown database '([\w-]+)'/.exec(first.firstError) ?? [];
+  if (missing === undefined || !running.ownServers?.includes("mysql")) return first;
+  return copyMysqlDatabase(running, () => missing).then(run, () => first);
 }
 
 async function noteOnFailure(name: string, hooked: SuiteEnd, runPlain: () => Promise<SuiteEnd>): Promise<string> {

@@ -49,8 +49,17 @@ export async function runSuiteCommand(
   if (service === undefined || running.commands === undefined) throw new Error("a suite needs a started service");
   await database.reset();
   const began = performance.now();
-  const variables = suiteVariablesOf(target, Object.keys(running.databases));
-  const { process, log } = await running.commands.startTest(command, service, variables);
+  // If the service runs in a copy whose config files have the addresses of the run, the suite needs that copy too.
+  const [entering = ""] = /^\. \$\{files\}\/\S+ && /.exec(target.file.start?.command ?? "") ?? [];
+  const stores = Object.keys(running.databases).filter(
+    (one) => one === "postgres" || running.ownServers?.includes(one),
+  );
+  // The hooks lead connections with a fixed address to these ports.
+  const ports = ["postgres", "redis"]
+    .filter((one) => stores.includes(one))
+    .map((one) => [`IDEMPROOF_${one.toUpperCase()}_PORT`, `\${${one}.port}`]);
+  const variables = { ...suiteVariablesOf(target, stores), ...Object.fromEntries(ports) };
+  const { process, log } = await running.commands.startTest(entering + command, service, variables);
   const isSilent = () => performance.now() - Math.max(began, hookAt(), database.activeAt) > timeoutMs;
   await until(() => process.exit !== null || signal.aborted || isSilent(), WHOLE_MS, LOOK_EVERY_MS);
   const { exit } = process;

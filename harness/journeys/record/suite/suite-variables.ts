@@ -5,7 +5,7 @@
 import { basename } from "node:path";
 import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import type { Target } from "../../../model/target/target.ts";
-import { assignmentsIn, ENV_FILE, SAMPLE } from "../../../target-file/text/env-text.ts";
+import { assignmentsIn, ENV_FILE, MODE_VARIABLE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { projectOf, testFilesIn } from "./test-files.ts";
 
 type Variables = Readonly<Record<string, string>>;
@@ -28,7 +28,7 @@ const PARTS = [
 /** A setting that leads to a server. Idemproof must not pass it to a suite that would not load it by itself. */
 const ADDRESS = /^\w*(HOST(NAME)?|SERVER|PORT)=|:\/\/(?<!https?:\/\/)/;
 
-/** `stores`: the names of the run's databases, such as `postgres`. */
+/** `stores`: the stores on which the suite may have its own databases, such as `postgres`. */
 export function suiteVariablesOf(target: Target, stores: readonly string[]): Variables {
   const [env, files] = [target.file.start?.env ?? {}, new ProjectFiles(projectOf(target))];
   const [own, sql] = [testSettingsIn(files), stores.find((one) => one === "postgres" || one === "mysql")];
@@ -47,12 +47,15 @@ export function suiteVariablesOf(target: Target, stores: readonly string[]): Var
     // Most drivers read these for an address without a host, such as `postgresql:///shop_test`.
     ...(sql === "postgres" && { PGHOST: "${postgres.host}", PGPORT: "${postgres.port}", PGUSER: "${postgres.user}" }),
     ...env,
-    ...("NODE_ENV" in env && { NODE_ENV: "test" }),
+    ...testModesOf(env, texts),
     ...plainSettingsIn(own),
     ...Object.fromEntries(addresses),
     ...Object.fromEntries(Object.entries(env).filter(([, value]) => value.includes("${"))),
   };
-  const forTests = (value: string) => value.replace(/\$\{postgres(\.database)?\}/g, `$&${TEST_SUFFIX}`);
+  const forTests = (value: string) =>
+    value.replace(/\$\{(postgres|mysql)(\.database)?\}/g, (name, store) =>
+      stores.includes(store) ? name + TEST_SUFFIX : name,
+    );
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, forTests(value)]));
 }
 
@@ -77,6 +80,21 @@ export function plainSettingsIn(settings: Variables): Variables {
       ([name, value]) => value !== "" && !value.includes("${") && !ADDRESS.test(`${name}=${value}`),
     ),
   );
+}
+
+/** Turns a mode such as `development` or `config.DevConfig` into the mode for tests that the project's code spells. */
+function testModesOf(env: Variables, texts: readonly string[]): Variables {
+  const modes = Object.entries(env).flatMap(([name, value]) => {
+    if (name === "NODE_ENV") return [[name, "test"]];
+    if (!MODE_VARIABLE.test(name) || !/^[\w.]+$/.test(value)) return [];
+    const others = ["testing", "test", "Testing", "Test", "TEST"].map((word) =>
+      value.replace(/dev(elopment)?(?=\w*$)/i, word),
+    );
+    const isSpelled = (mode: string) =>
+      texts.some((text) => new RegExp(`["']${mode}["']|class ${mode.replace(/.*\./, "")}\\(`).test(text));
+    return [[name, others.find(isSpelled) ?? value]];
+  });
+  return Object.fromEntries(modes);
 }
 
 /** `name` has lost its word for tests, so `DB_HOST_TEST` gets what the service has in `DB_HOST`. */

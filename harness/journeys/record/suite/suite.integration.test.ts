@@ -129,7 +129,7 @@ test("its repaired twin passes, once the snapshot lists the routes that do not r
   expect([first.code, first.routes["POST /refunds"]?.result], first.output).toEqual([3, "inconclusive"]);
   await run(directory, "--update-routes");
   expect(await readFile(join(directory, "tests.routes.yaml"), "utf8")).toMatch(
-    /not replayed:.*\n  POST \/refunds: .*403/s,
+    /not replayed:.*\n {2}POST \/refunds: .*403/s,
   );
   const { code, output, routes } = await run(directory);
   expect(code, output).toBe(0);

@@ -27,7 +27,10 @@ export function firstErrorIn(output: string): string {
   const exception = lines.findIndex((line) => EXCEPTION.test(line));
   // Jest writes the name of a failed test, an empty line, and then the message without the name of its class.
   const ofJest = lines.findIndex((line, at) => line !== "" && /^● (?!Console)/.test(lines[at - 2] ?? ""));
-  const [first = lines.findIndex(isErrorLine)] = [exception, ofJest]
+  const ofPytest = stripVTControlCharacters(output)
+    .split("\n")
+    .findIndex((line) => /^E {3}/.test(line));
+  const [first = lines.findIndex(isErrorLine)] = [exception, ofJest, ofPytest]
     .filter((at) => at >= 0)
     .sort((one, other) => one - other);
   if (first < 0) return lines.filter(Boolean).slice(-ERROR_LINES).join("\n");

@@ -5,7 +5,19 @@ import { chosenWays } from "./ways.ts";
 function request(route: string, changed: string[], ...replaced: string[]): SuiteRequest {
   const [method = "", path = ""] = route.split(" ");
   const rows = { tables: {}, counters: {} };
-  return { route, formerRoute: route, method, path, headers: [], body: "", status: 200, atMs: 0, rows, changed, replaced };
+  return {
+    route,
+    formerRoute: route,
+    method,
+    path,
+    headers: [],
+    body: "",
+    status: 200,
+    atMs: 0,
+    rows,
+    changed,
+    replaced,
+  };
 }
 
 test("a route has one way for each set of tables, and a request without mocks comes first", () => {

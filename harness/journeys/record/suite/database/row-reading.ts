@@ -1,7 +1,7 @@
 /** Reads the rows of a test before a request, and finds out afterwards which tables that request has changed. */
 import type { SuiteDatabase } from "./suite-database.ts";
-import { bareNameOf, inServiceNames, schemaOf } from "./test-schemas.ts";
 import { changedTables, completed, readRowTexts, type TestRows } from "./test-rows.ts";
+import { bareNameOf, inServiceNames, schemaOf } from "./test-schemas.ts";
 import type { WriteWindow } from "./write-window.ts";
 
 /** All tables have the names that they have at the real service. */

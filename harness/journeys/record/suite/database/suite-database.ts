@@ -34,7 +34,8 @@ export class SuiteDatabase implements Disposable {
   /** By process, or by "" for all: the database of its last session that has ended. */
   readonly #lastDatabases = new Map<string, string>();
   readonly #rules: SessionRules = {
-    open: async (wanted) => {
+    open: async (wanted, user) => {
+      if (!this.#shared) await this.#createUser(user);
       const name = this.#shared ? ownDatabaseFor(wanted, this.#main) : wanted;
       await this.#create(name);
       return name;
@@ -50,6 +51,7 @@ export class SuiteDatabase implements Disposable {
     this.#forgetEnded();
     this.#sessions.push(new TappedSession(client, new URL(this.url ?? ""), this.#rules));
   });
+  readonly #users = new Set<string>();
   readonly #queue = new SerialQueue();
   /** The databases that exist. Undefined until the first reset. */
   #known: Set<string> | undefined;
@@ -152,6 +154,18 @@ export class SuiteDatabase implements Disposable {
     // If the suite has created it, that is right too. The server tells the suite any other error.
     await this.#queue.run(create).catch(() => undefined);
     this.#known.add(name);
+  }
+
+  /** A suite with a fixed address also has its own user. The included server asks for no password. */
+  async #createUser(name: string): Promise<void> {
+    if (this.#known === undefined || this.#users.has(name)) return;
+    const create = async (): Promise<void> => {
+      await using admin = await this.#openAdmin();
+      await admin.query(`create role ${admin.escapeIdentifier(name)} login superuser`);
+    };
+    // A user that exists keeps its rights.
+    await this.#queue.run(create).catch(() => undefined);
+    this.#users.add(name);
   }
 
   #forgetEnded(): void {

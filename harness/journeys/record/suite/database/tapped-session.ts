@@ -27,7 +27,7 @@ interface OwnQuery {
 /** What a session tells the server's tap, and asks of it. */
 export interface SessionRules {
   /** The login waits for this. It resolves to the database that the session gets in place of the wanted one. */
-  open(database: string): Promise<string>;
+  open(database: string, user: string): Promise<string>;
   /** Returns why a statement must not reach the server, or undefined if it may. */
   refusalOf(sql: string): string | undefined;
   completed(session: TappedSession, sql: string, hasChangedRows: boolean): void;
@@ -148,7 +148,7 @@ export class TappedSession {
     this.#ofClient.beginTyped();
     // A request to cancel a statement has no parameters.
     if (!parameters.has("user")) return void this.#server.write(first.bytes);
-    void this.#rules.open(this.database).then((database) => {
+    void this.#rules.open(this.database, parameters.get("user") ?? "").then((database) => {
       this.database = database;
       const texts = Buffer.from(`${[...parameters.set("database", database)].flat().join("\0")}\0\0`);
       this.#server.write(message("", Buffer.concat([first.bytes.subarray(VERSION.from, VERSION.to), texts])));

@@ -5,6 +5,7 @@
 const channels: typeof import("node:diagnostics_channel") = require("node:diagnostics_channel");
 const { existsSync, renameSync, writeFileSync }: typeof import("node:fs") = require("node:fs");
 const http: typeof import("node:http") = require("node:http");
+const net: typeof import("node:net") = require("node:net");
 const { threadId }: typeof import("node:worker_threads") = require("node:worker_threads");
 
 type Incoming = import("node:http").IncomingMessage & { params?: object };
@@ -15,6 +16,10 @@ const PROCESS = `idemproof-${process.pid}-${threadId}`;
 /** The test goes on after about ten seconds without an answer. */
 const WAIT = { ms: 0.25, times: 30_000 };
 
+const STORE_PORTS = [
+  [/^543\d$/, process.env["IDEMPROOF_POSTGRES_PORT"]],
+  [/^63(79|80)$/, process.env["IDEMPROOF_REDIS_PORT"]],
+] as const;
 const RESPONSE_CHUNKS_MAX = 64;
 
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
@@ -25,6 +30,20 @@ const watched = new WeakSet<Incoming>();
 const open = new Map<Outgoing, unknown>();
 
 process.env["PGAPPNAME"] = PROCESS;
+
+// Tests often have a fixed address for their store. Such a connection goes to the store of the run.
+const { connect } = net.Socket.prototype;
+net.Socket.prototype.connect = function (...args: unknown[]) {
+  // `net.connect` passes its arguments as one array.
+  const list = args.flat();
+  const options = (typeof list[0] === "object" ? list[0] : { port: list[0] }) as { port?: unknown } | null;
+  const [, port] = STORE_PORTS.find(([usual]) => usual.test(String(options?.port))) ?? [];
+  const moved = [
+    { ...options, host: "127.0.0.1", port: Number(port) },
+    ...list.filter((one) => typeof one === "function"),
+  ];
+  return Reflect.apply(connect, this, port ? moved : args);
+};
 
 const { emit } = http.Server.prototype as NodeJS.EventEmitter;
 Object.defineProperty(http.Server.prototype, "emit", {

@@ -100,7 +100,7 @@ export class OrderedReplay {
       reasons.push(reason);
     }
     // The first try on empty stores is closest to the test.
-    this.#refused.set(index, reasons[Number(last !== undefined)] ?? "");
+    if (!this.#refused.has(index)) this.#refused.set(index, reasons[Number(last !== undefined)] ?? "");
   }
 
   /** If the service refuses a second equal request, such as a sign-up, the response to the first one has the ids. */

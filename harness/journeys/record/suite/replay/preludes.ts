@@ -24,7 +24,11 @@ export function preludesOf(
   // A deposit uses the same account as the withdrawal after it.
   const related = writes.filter((one) => links.sourcesOf(one).some((source) => sources.includes(source)));
   const windows = EARLIER_WRITES.map((count) => (count === 0 ? [] : writes.slice(-count)));
-  return [related, ...windows].map((more) => withSources([index, ...more], links).filter((one) => one !== index));
+  const lists = [related, ...windows].map((more) =>
+    withSources([index, ...more], links).filter((one) => one !== index),
+  );
+  // A link may be a coincidence, so the last try sends the request alone.
+  return [...lists, []];
 }
 
 /** Keeps the order of the log, except that a request comes after all of its sources. */

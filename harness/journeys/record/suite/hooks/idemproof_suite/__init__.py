@@ -3,12 +3,14 @@
 from .django_client import patch_django
 from .flask_client import patch_werkzeug
 from .mocks import MOCK_LIBRARIES, patch_mock
-from .process import name_connections, patch_asyncpg
+from .process import name_connections, patch_asyncpg, patch_psycopg, patch_psycopg2
 from .starlette_app import patch_starlette
 
 PATCHES = {
     "asyncpg.connection": patch_asyncpg,
     "django.test.client": patch_django,
+    "psycopg": patch_psycopg,
+    "psycopg2": patch_psycopg2,
     "starlette.applications": patch_starlette,
     "werkzeug.test": patch_werkzeug,
     **dict.fromkeys(MOCK_LIBRARIES, patch_mock),
