@@ -8,7 +8,7 @@ import { isId, linkByValue, linksByName, tokenLinks } from "../linking/links.ts"
 import { offersIn, valueIn } from "../linking/offers.ts";
 import type { Slot } from "../linking/slots.ts";
 import { type Link, Names, type Step } from "../linking/step.ts";
-import { isAboutAccount, isWrite, lineOf } from "../routes.ts";
+import { isWrite, lineOf } from "../routes.ts";
 import { sampleOf, sentSlotsOf, withSentSlots } from "./sent-slots.ts";
 
 /** The search for the origin of a value goes back over this many responses that have the value. */
@@ -58,7 +58,7 @@ export class SuiteLinks implements RequestLinks {
   borrow(index: number, accepted: readonly number[]): boolean {
     const [request, links] = [this.#requests[index] as SentRequest, this.#linksOf(index)];
     const steps = accepted.flatMap((one) => this.#steps[one] ?? []);
-    const [token] = tokenLinks(steps.filter((one) => isAboutAccount(one.request)).reverse());
+    const [token] = tokenLinks(steps.filter((one) => isWrite(one.request)).reverse());
     // A test that replaces the authentication of the service sends no token.
     if (token && request.headers.every(([name]) => name !== NO_TOKEN[0]))
       this.#requests[index] = { ...request, headers: [...request.headers, NO_TOKEN] };
