@@ -89,7 +89,7 @@ test("a test that exceeds a size limit stops the run", async () => {
 test("init stops if the test only reads", async () => {
   const directory = await temporaryFiles({ "server.cjs": SERVER });
   const commands = ["--start", START.command, "--record-command", "curl -sf $IDEMPROOF_URL/payments"];
-  const { code, output } = await run(directory, "init", "--yes", ...commands);
+  const { code, output } = await run(directory, "init", "--yes", "--skip-database-check", ...commands);
   expect([code, output], output).toEqual([2, expect.stringMatching(/no route/i)]);
 });
 
