@@ -1,7 +1,7 @@
 # For each row of docs/start/exit-codes.md, the names of the tests that assert its code. exit-codes.test.ts checks this map.
 "The run passes, even if cells have `–` or your test misses some routes":
   - "cells that were left out, and a route that no test reaches, do not prevent a pass"
-  - "its repaired twin passes, and a route that the real service refuses is listed"
+  - "its repaired twin passes, once the snapshot lists the routes that do not replay"
 "All failures are saved as known":
   - "after `known --save`, the same failure passes, and another one with the same harm fails"
 "`again` or `replay` finds the failure fixed":
@@ -76,6 +76,8 @@
 "A planned trial could not run, or your test no longer reaches a saved route":
   - "the repaired routes pass beside an unreached trial, and a route of the snapshot that the test no longer sends"
   - "a route that never plays clean is not tested, and prevents a pass"
+"A route of an in-process suite cannot be replayed, and is not saved under `not replayed`":
+  - "its repaired twin passes, once the snapshot lists the routes that do not replay"
 "A run of operations has `tables.undecided: inconclusive`, and sees no effect":
   - "operations without a watched effect pass only without `undecided: inconclusive`, also in a matrix"
 "The service needs MySQL, Redis, or RabbitMQ, and that server is not installed":
