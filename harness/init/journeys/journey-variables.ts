@@ -10,10 +10,13 @@ import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
 import { emptyAddresses, optionalAddresses } from "../project/settings/optional-features.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
-import { isProviderKey, isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
+import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
 import type { Service } from "../start/service.ts";
 
 const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
+/** The keys with which a service signs or encrypts its own data. Any other secret may belong to a third party. */
+const OWN_SIGNING_KEY =
+  /^((APP|AUTH|ACCESS|REFRESH|ID|TOKEN|JWT|SESSION|COOKIE|RSA|SIGNING|ENCRYPTION|FERNET)_)*((PRIVATE|PUBLIC|SECRET|ENCRYPTION|FERNET|SIGNING|JWT)_KEY|(?<!^APP_)SECRET)(_AS)?(_BASE64|_PEM)?$/;
 const SWITCH_VALUE = /^(true|false|yes|no|on|off|0|1)$/i;
 /** An application that reads more addresses has optional integrations, and a value would switch them on. */
 const PROVIDERS_MAX = 4;
@@ -67,8 +70,8 @@ function committedTestSettings(files: ProjectFiles): Readonly<Record<string, str
 function withValueIn(settings: Readonly<Record<string, string>>, variable: Variable): Variable {
   const { name, value: guess } = variable;
   const value = settings[name];
-  const isGuess = /idemproof/i.test(guess) && !guess.includes("${") && !guess.includes(NO_HOST);
-  if (value === undefined || !isGuess || isProviderKey(name)) return variable;
+  const isGuess = !variable.isCopied && !guess.includes("${");
+  if (value === undefined || !isGuess || !OWN_SIGNING_KEY.test(name)) return variable;
   return { ...variable, value, why: "as in the env file of the tests" };
 }
 

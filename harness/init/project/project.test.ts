@@ -528,3 +528,26 @@ test.each([
     expect(valueAt(found, "/migrate")).toBe(migrate);
   },
 );
+
+test("an old Flask gets its application, its configuration, and the tables that only its tests create", async () => {
+  expect(
+    await proposed({
+      "requirements.txt": "Flask==1.1.2\nFlask-SQLAlchemy",
+      "config.py": "class DevelopmentConfig(BaseConfig): pass",
+      "shop/__init__.py": `import flask_sqlalchemy\ndef create_app():\n  app = Flask()\n  app.config.from_object(os.environ["APP_SETTINGS"])`,
+    }),
+  ).toMatchObject({
+    migrate: expect.stringMatching(/from shop import create_app; app = create_app\(\);.* db\.create_all\(\)'$/),
+    command: "exec .venv/bin/flask run --with-threads --no-reload --port ${port}",
+    env: { FLASK_APP: "shop:create_app", APP_SETTINGS: "config.DevelopmentConfig" },
+  });
+});
+
+test("code that selects its settings by NODE_ENV gets a mode, and a port that it never reads is moved by a hook", async () => {
+  const { env } = await proposed({
+    "package.json": manifest(["express", "mysql2"]),
+    ".env.example": "DB_HOST=localhost\nDB_PORT=3306",
+    "server.js": 'require("mysql2").connect({ development: { host: process.env.DB_HOST } }[process.env.NODE_ENV]);',
+  });
+  expect(env).toMatchObject({ NODE_ENV: "development", NODE_OPTIONS: "--require ${files}/mysql-port.cjs" });
+});

@@ -7,7 +7,7 @@ import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { BROKER } from "../project/databases/kafka-broker.ts";
 import { makingIn } from "../project/databases/scratch-copy.ts";
-import { readmeSqlCommand, sqlFilesCommand } from "../project/databases/sql-files.ts";
+import { readmeSqlCommand, SQL_CLIENTS, sqlFilesCommand } from "../project/databases/sql-files.ts";
 import { ENTERS_COPY } from "../project/settings/edited-copy.ts";
 import { NO_HOST, upperName } from "../project/settings/env-values.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
@@ -43,7 +43,15 @@ export function retractions(failure: Failure, given: Given, service: Service): r
       ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild, withoutInstall]
       : unseenDatabaseOf(failure)?.isRunning
         ? [withSqlFiles]
-        : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOwnMigration, withOtherCommands];
+        : [
+            withOutsideKeys,
+            withoutVariables,
+            withSchemas,
+            withSqlFiles,
+            withoutStep,
+            withOwnMigration,
+            withOtherCommands,
+          ];
   return finders.flatMap((find) => find(failure, given, service));
 }
 
@@ -178,6 +186,24 @@ function withOwnMigration(failure: Failure, given: Given, { steps, plain }: Serv
   };
   const note = "the command creates the tables by itself, so the file has no start.migrate";
   return [{ subject: "migrate", title: "without the migration", given: noted(given, { ...data, ...rest }, note) }];
+}
+
+/** The container of a project's database often creates schemas before any migration runs. */
+function withSchemas(failure: Failure, given: Given, { steps, project: { files } }: Service): readonly Retraction[] {
+  const [, missing] = /schema "(\w+)" does not exist/.exec(outputOf(failure)) ?? [];
+  const start = mapIn(given.place, ["start"]);
+  if (missing === undefined || !(start["migrate"] === undefined || isProposed(given, ["migrate"], steps["migrate"])))
+    return [];
+  const schemasIn = (path: string) =>
+    files.text(path).match(/(?<=create schema (if not exists )?"?)\w+(?="?;)/gi) ?? [];
+  const lists: readonly string[][] = files.paths.filter((path) => /\.(sql|sh)$/.test(path)).map(schemasIn);
+  const names = [...new Set(lists.find((list) => list.includes(missing)) ?? [missing])];
+  const creating = `${SQL_CLIENTS.postgres} -c '${names.map((name) => `create schema if not exists "${name}"`).join("; ")}'`;
+  const migrate = [creating, start["migrate"] ?? []].flat().join(" && ");
+  const note = `the schema ${missing} was missing, so start.migrate creates it`;
+  return [
+    { subject: "schemas", title: `creating the schema ${missing}`, given: noted(given, { ...start, migrate }, note) },
+  ];
 }
 
 /** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */

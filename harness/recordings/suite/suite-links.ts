@@ -16,7 +16,7 @@ const ORIGINS_MAX = 20;
 /** A value that a client chooses as the name of an object, such as an email address or the code of a voucher. */
 const CHOSEN_NAME = /^(?![\d.]+$)\S{3,}$/;
 /** A word with one digit, such as `oauth2`, is a part of the route. */
-const ID_IN_PATH = /^\d+$|^(?=(.*\d){2})[\w-]+$|^[a-z]+[_-]\d$/i;
+const LOOKS_LIKE_ID = /^\d+$|^(?=(.*\d){2})[\w-]+$|^[a-z]+[_-]\d$/i;
 const NO_TOKEN = ["authorization", "Bearer none"] as const;
 
 export class SuiteLinks implements RequestLinks {
@@ -64,7 +64,8 @@ export class SuiteLinks implements RequestLinks {
       this.#requests[index] = { ...request, headers: [...request.headers, NO_TOKEN] };
     const originOf = (slot: Slot): Link | undefined => {
       if (slot.kind === "header") return /^authorization$|(auth|access).token/.test(slot.name) ? token : undefined;
-      if (slot.kind === "path" ? !ID_IN_PATH.test(slot.value) : !isId(slot.name)) return undefined;
+      // A field such as `roles` or `author` may hold an id too. `linksByName` then needs a route with that name.
+      if (!LOOKS_LIKE_ID.test(slot.value) && (slot.kind === "path" || !isId(slot.name))) return undefined;
       return linksByName(slot, steps).find((one) => ![...links.values()].includes(one));
     };
     let hasFound = false;

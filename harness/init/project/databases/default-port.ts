@@ -14,7 +14,10 @@ type PortChanges = Pick<Stack, "env" | "files">;
 
 /** The variables and the files of the stack, with those that lead to the ports of the run. */
 export function portChanges(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): PortChanges {
-  const named = namesIn(JSON.stringify([variables, stack.files, stack.command]));
+  // A sample file may list an address that the code never reads.
+  const isRead = ({ name }: Variable) =>
+    name.startsWith("PG") || !files.has("package.json") || files.sources.some(({ text }) => text.includes(name));
+  const named = namesIn(JSON.stringify([variables.filter(isRead), stack.files, stack.command]));
   let changes: PortChanges = stack;
   for (const [store, port] of Object.entries(USUAL_PORTS)) {
     if (named.includes(store) || named.includes(`${store}.port`)) continue;

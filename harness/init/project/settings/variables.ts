@@ -47,8 +47,8 @@ const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE
 const CALLING_KEY = /_(API_?KEY|(API|AUTH|BOT|ACCESS)_TOKEN|ACCOUNT_SID|ACCESS_KEY(_ID)?)$/;
 const ADDRESS =
   /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
-/** No path, no host, and no placeholder. */
-const PLAIN_TEXT = /^[\w*][\w ,*+:-]*$/;
+/** No path, no host, no placeholder, and no id of an access key. */
+const PLAIN_TEXT = /^(?![A-Z\d]{20})[\w*][\w ,*+:-]*$/;
 
 interface Known {
   readonly name: string;

@@ -33,6 +33,9 @@ const OF_THE_DRIVER = Object.fromEntries(
   ["host", "port", "user", "password", "database"].map((part) => [`PG${part.toUpperCase()}`, `\${postgres.${part}}`]),
 );
 
+/** The code selects its settings by `NODE_ENV`, and has no default. */
+const NEEDS_MODE =
+  /\[process\.env\.NODE_ENV\]|process\.env\.NODE_ENV\.\w|\b(env|environment) = process\.env\.NODE_ENV;?$/;
 const FRONT_END =
   /\b(react-scripts|react-native|craco|vite|ng|expo|vue-cli-service|webpack|parcel|gatsby|docusaurus|electron)\b/;
 /** Such as `strapi start`, which runs what `strapi build` has made. */
@@ -111,6 +114,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     workers: workersOf(files, scripts, stepsOf),
     env: {
       ...(preloads.length > 0 && { NODE_OPTIONS: preloads.join(" ") }),
+      ...(files.find(NEEDS_MODE) && !process.env["NODE_ENV"] && { NODE_ENV: "development" }),
       // Prisma would look for a newer release.
       ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),

@@ -55,7 +55,7 @@ export async function runSuiteCommand(
     (one) => one === "postgres" || running.ownServers?.includes(one),
   );
   // The hooks lead connections with a fixed address to these ports.
-  const ports = ["postgres", "redis"]
+  const ports = ["postgres", "mysql", "redis"]
     .filter((one) => stores.includes(one))
     .map((one) => [`IDEMPROOF_${one.toUpperCase()}_PORT`, `\${${one}.port}`]);
   const variables = { ...suiteVariablesOf(target, stores), ...Object.fromEntries(ports) };

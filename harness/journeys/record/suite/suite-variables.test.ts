@@ -6,7 +6,7 @@ import { suiteVariablesOf } from "./suite-variables.ts";
 test("the env files of a suite win over the variables of the service, except for addresses", async () => {
   const directory = await temporaryFiles({
     ".env.ci":
-      'JWT_KEY="own\\nkey"\r\nDB_URL=postgres://db/shop\r\nMONGO_URL=mongodb://db\r\nMAIL_HOST=mail\r\nPORT=3000',
+      'JWT_KEY="own\\nkey"\r\nDB_URL=postgres://db/shop\r\nMONGO_URL=mongodb://db\r\nMAIL_HOST=mail\r\nPORT=3000\r\nSMTP_PASSWORD=real',
     "tests/setup.js": "env.DB_HOST_TEST, env.TEST_DB_NAME, env.TEST_REDIS_URL, env.TEST_USER, env.TEST_DB_POOL_NAME",
   });
   const env = {

@@ -13,7 +13,7 @@ type Variables = Readonly<Record<string, string>>;
 /** Many suites refuse to empty a database without "test" in its name. */
 export const TEST_SUFFIX = "_test";
 
-const OF_TESTS = /(^|[/._-])(tests?|testing|ci|e2e)([/._-]|$)/;
+const OF_TESTS = /(^|[/._-])(tests?|testing|ci|e2e)([/._-]|$)/i;
 const TEST_WORD = /(^|_)(?:TEST|TESTS|TESTING|E2E)(_|$)/;
 const SQL_WORD = /(^|_)(DB|DATABASE|POSTGRES|MYSQL|PG|SQL)/;
 /** What the end of a name such as `DB_HOST` asks for. The first entry that matches applies. */
@@ -27,6 +27,9 @@ const PARTS = [
 ] as const;
 /** A setting that leads to a server. Idemproof must not pass it to a suite that would not load it by itself. */
 const ADDRESS = /^\w*(HOST(NAME)?|SERVER|PORT)=|:\/\/(?<!https?:\/\/)/;
+
+/** A login is a part of its address. The suite keeps the made-up one, so it cannot use a real account. */
+const OUTSIDE_LOGIN = /^\w*(SMTP|MAIL|AWS|S3)\w*_(USER(NAME)?|PASS(WORD)?|KEY(_ID)?|SECRET|TOKEN)=|=(AKIA|[sr]k_live_)/;
 
 /** `stores`: the stores on which the suite may have its own databases, such as `postgres`. */
 export function suiteVariablesOf(target: Target, stores: readonly string[]): Variables {
@@ -47,8 +50,8 @@ export function suiteVariablesOf(target: Target, stores: readonly string[]): Var
     // Most drivers read these for an address without a host, such as `postgresql:///shop_test`.
     ...(sql === "postgres" && { PGHOST: "${postgres.host}", PGPORT: "${postgres.port}", PGUSER: "${postgres.user}" }),
     ...env,
-    ...testModesOf(env, texts),
     ...plainSettingsIn(own),
+    ...testModesOf({ ...env, ...plainSettingsIn(own) }, texts),
     ...Object.fromEntries(addresses),
     ...Object.fromEntries(Object.entries(env).filter(([, value]) => value.includes("${"))),
   };
@@ -73,11 +76,12 @@ export function testSettingsIn(files: ProjectFiles, paths = testEnvFilesIn(files
   return Object.fromEntries(paths.flatMap((path) => assignmentsIn(files.text(path))));
 }
 
-/** Leaves out addresses, empty values, and values that refer to other variables. */
+/** Leaves out addresses, the logins of third parties, empty values, and values that refer to other variables. */
 export function plainSettingsIn(settings: Variables): Variables {
   return Object.fromEntries(
     Object.entries(settings).filter(
-      ([name, value]) => value !== "" && !value.includes("${") && !ADDRESS.test(`${name}=${value}`),
+      ([name, value]) =>
+        value !== "" && !value.includes("${") && ![ADDRESS, OUTSIDE_LOGIN].some((one) => one.test(`${name}=${value}`)),
     ),
   );
 }
@@ -85,7 +89,7 @@ export function plainSettingsIn(settings: Variables): Variables {
 /** Turns a mode such as `development` or `config.DevConfig` into the mode for tests that the project's code spells. */
 function testModesOf(env: Variables, texts: readonly string[]): Variables {
   const modes = Object.entries(env).flatMap(([name, value]) => {
-    if (name === "NODE_ENV") return [[name, "test"]];
+    if (name === "NODE_ENV" && /^(dev|prod)/.test(value)) return [[name, "test"]];
     if (!MODE_VARIABLE.test(name) || !/^[\w.]+$/.test(value)) return [];
     const others = ["testing", "test", "Testing", "Test", "TEST"].map((word) =>
       value.replace(/dev(elopment)?(?=\w*$)/i, word),

@@ -36,7 +36,8 @@ export class SuiteDatabase implements Disposable {
   readonly #rules: SessionRules = {
     open: async (wanted, user) => {
       if (!this.#shared) await this.#createUser(user);
-      const name = this.#shared ? ownDatabaseFor(wanted, this.#main) : wanted;
+      // Some suites keep their tables in the database `postgres`, so they get a migrated copy for it too.
+      const name = this.#shared || (wanted === "postgres" && this.#known) ? ownDatabaseFor(wanted, this.#main) : wanted;
       await this.#create(name);
       return name;
     },
@@ -171,7 +172,8 @@ export class SuiteDatabase implements Disposable {
   #forgetEnded(): void {
     const ended = this.#sessions.filter(({ isOpen }) => !isOpen).sort((one, other) => one.activeAt - other.activeAt);
     for (const { process, database, activeAt } of ended) {
-      if (activeAt > 0 && database !== "postgres") this.#lastDatabases.set(process, database).set("", database);
+      if (activeAt > 0 && database !== ownDatabaseFor("postgres", this.#main))
+        this.#lastDatabases.set(process, database).set("", database);
     }
     this.#sessions = this.#sessions.filter((one) => !ended.includes(one));
   }

@@ -18,6 +18,7 @@ const WAIT = { ms: 0.25, times: 30_000 };
 
 const STORE_PORTS = [
   [/^543\d$/, process.env["IDEMPROOF_POSTGRES_PORT"]],
+  [/^330[6-9]$/, process.env["IDEMPROOF_MYSQL_PORT"]],
   [/^63(79|80)$/, process.env["IDEMPROOF_REDIS_PORT"]],
 ] as const;
 const RESPONSE_CHUNKS_MAX = 64;

@@ -5,16 +5,18 @@
  * The tests run one after the other on the same state, as a smoke test would, so their routes can race with each other.
  * If the service refuses a request there, that request gets another try on empty stores.
  */
+
 import { grouped } from "../../../../core/grouped.ts";
 import type { RequestLinks, TextResponse } from "../../../../model/run/suite-requests.ts";
-import type { LoggedRequest } from "../harvest.ts";
+import { exactRequest, fieldsOf } from "../../exact-request.ts";
+import type { LoggedRequest, NamedRequest } from "../harvest.ts";
 import { READS } from "../ways.ts";
 import { preludesOf } from "./preludes.ts";
 import { type ReplayResult, type ReplayTools, WRITES_NOTHING, writtenBy } from "./replay-tools.ts";
 import type { Accepted } from "./service-client.ts";
 
-/** For each route: how many different requests are sent at most, and how many refusals end the tries. */
-const LIMITS = { writes: 30, reads: 1, refusals: 4 };
+/** Limits for one route: on its different requests, on its refusals, and on its requests with the same field names. */
+const LIMITS = { writes: 60, reads: 1, refusals: 4, alike: 10 };
 /** A borrowed token lets a request create an object in the first round, which another request borrows in the second. */
 const BORROWING_ROUNDS = 2;
 
@@ -45,7 +47,11 @@ export class OrderedReplay {
     for (const [at, index] of chosen.entries()) {
       this.#tools.tell(at, chosen.length);
       const refusals = [...this.#refused.keys()].filter((one) => this.#at(one).route === this.#at(index).route);
-      if (refusals.length < LIMITS.refusals) await this.#place(index);
+      const form = formOf(this.#at(index));
+      const alike = this.#sequences
+        .flatMap(({ accepted }) => accepted)
+        .filter(({ request }) => request.route === this.#at(index).route && formOf(request) === form);
+      if (refusals.length < LIMITS.refusals && alike.length < LIMITS.alike) await this.#place(index);
     }
     for (let round = 0; round < BORROWING_ROUNDS; round += 1)
       for (const index of [...this.#refused.keys()]) {
@@ -137,4 +143,10 @@ export class OrderedReplay {
     const { method, path, headers, body } = this.#at(index);
     return JSON.stringify([method, path, headers.filter(([name]) => name !== "host"), body]);
   }
+}
+
+/** The route of a request, with the names of its headers and fields. */
+function formOf({ route, method, path, headers, body }: NamedRequest): string {
+  const fields = fieldsOf(exactRequest(method, path, headers, Buffer.from(body, "base64")));
+  return JSON.stringify([route, headers.map(([name]) => name), [...fields.keys()]]);
 }

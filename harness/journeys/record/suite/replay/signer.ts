@@ -5,12 +5,13 @@ import type { Target } from "../../../../model/target/target.ts";
 import type { NamedRequest } from "../harvest.ts";
 import type { Accepted } from "./service-client.ts";
 import { signedAgain } from "./signed-again.ts";
-import { secretTextsOf, signingKeysOf } from "./signing-keys.ts";
+import { replacedSecretsOf, secretTextsOf, signingKeysOf } from "./signing-keys.ts";
 
 export class Signer {
   readonly #target: Target;
   readonly #linker: SuiteLinker;
   readonly #keys: readonly string[];
+  readonly #secrets: ReadonlyMap<string, string>;
   #texts: readonly string[] | undefined;
   /** The key with which the service has accepted a token. The other keys are then no longer tried. */
   #known: string | undefined;
@@ -18,6 +19,7 @@ export class Signer {
   constructor(target: Target, linker: SuiteLinker) {
     this.#target = target;
     this.#linker = linker;
+    this.#secrets = replacedSecretsOf(target);
     this.#keys = signingKeysOf(target);
   }
 
@@ -34,7 +36,11 @@ export class Signer {
       const result = await send({ ...request, ...webhook });
       if (typeof result !== "string") return result;
     }
-    const result = await this.#tryKeys(request, send);
+    // An API key from the env file of the tests gives way to that of the service.
+    const headers = request.headers.map(
+      ([name, text]) => [name, text.replace(/\S+$/, (one) => this.#secrets.get(one) ?? one)] as const,
+    );
+    const result = await this.#tryKeys({ ...request, headers }, send);
     if (typeof result !== "string" || webhooks === undefined) return result;
     const seconds = Math.round((Date.now() - request.atMs) / 1000);
     return `${result}. Its signature is ${seconds} s old, and no new signature was accepted: give the service its webhook secret in start.env`;

@@ -26,7 +26,7 @@ export function signingKeysOf(target: Target): readonly string[] {
   const keys = named.flatMap(([name, value]) =>
     value && KEY_NAME.test(name) && !OF_OTHERS.test(name) && !/^[A-Z_]+$/.test(value) ? value : [],
   );
-  return [...new Set(keys)].slice(0, KEYS_MAX);
+  return [...new Set([...replacedSecretsOf(target).values(), ...keys])].slice(0, KEYS_MAX);
 }
 
 /** The strings with which a test may have signed a webhook: settings, and literals on lines that speak of signing. */
@@ -38,4 +38,16 @@ export function secretTextsOf(target: Target): readonly string[] {
     .flatMap((line) => [...line.matchAll(/(["'`])([^"'`\s]{4,200})\1/g)].map(([, , text = ""]) => text));
   const settings = [target.file.start?.env ?? {}, testSettingsIn(files), testSettingsIn(files, [".env"])];
   return [...new Set([...settings.flatMap((one) => Object.values(one)), ...literals])].filter(Boolean);
+}
+
+/** For each secret in the env files of the tests: the other value that the service has in that variable. */
+export function replacedSecretsOf(target: Target): ReadonlyMap<string, string> {
+  const ofTests = testSettingsIn(new ProjectFiles(projectOf(target)));
+  const pairs = Object.entries(target.file.start?.env ?? {}).flatMap(([name, value]) => {
+    const tested = ofTests[name];
+    return tested && value && tested !== value && /(SECRET|KEY|TOKEN)$/.test(name) && !OF_OTHERS.test(name)
+      ? [[tested, value] as const]
+      : [];
+  });
+  return new Map(pairs);
 }
