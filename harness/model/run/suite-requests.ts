@@ -34,7 +34,7 @@ export interface RequestLinks {
   /** The request with the ids and tokens from the responses of the real service. */
   linked(index: number, responses: ReadonlyMap<number, TextResponse>): SentRequest;
   /** Links the values that a fixture has made to `accepted` requests, by their names. Returns whether it found any. */
-  borrow(index: number, accepted: readonly number[]): boolean;
+  borrow(index: number, accepted: readonly number[], what: "ids" | "ids and token"): boolean;
 }
 
 export interface SuiteLinker {

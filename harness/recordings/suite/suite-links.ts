@@ -55,10 +55,10 @@ export class SuiteLinks implements RequestLinks {
     });
   }
 
-  borrow(index: number, accepted: readonly number[]): boolean {
+  borrow(index: number, accepted: readonly number[], what: "ids" | "ids and token"): boolean {
     const [request, links] = [this.#requests[index] as SentRequest, this.#linksOf(index)];
     const steps = accepted.flatMap((one) => this.#steps[one] ?? []);
-    const [token] = tokenLinks(steps.filter((one) => isWrite(one.request)).reverse());
+    const [token] = what === "ids" ? [] : tokenLinks(steps.filter((one) => isWrite(one.request)).reverse());
     // A test that replaces the authentication of the service sends no token.
     if (token && request.headers.every(([name]) => name !== NO_TOKEN[0]))
       this.#requests[index] = { ...request, headers: [...request.headers, NO_TOKEN] };

@@ -114,7 +114,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     workers: workersOf(files, scripts, stepsOf),
     env: {
       ...(preloads.length > 0 && { NODE_OPTIONS: preloads.join(" ") }),
-      ...(files.find(NEEDS_MODE) && !process.env["NODE_ENV"] && { NODE_ENV: "development" }),
+      ...(files.find(NEEDS_MODE) && { NODE_ENV: "development" }),
       // Prisma would look for a newer release.
       ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),

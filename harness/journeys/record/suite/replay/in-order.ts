@@ -17,8 +17,8 @@ import type { Accepted } from "./service-client.ts";
 
 /** Limits for one route: on its different requests, on its refusals, and on its requests with the same field names. */
 const LIMITS = { writes: 60, reads: 1, refusals: 4, alike: 10 };
-/** A borrowed token lets a request create an object in the first round, which another request borrows in the second. */
-const BORROWING_ROUNDS = 2;
+/** A test's own token may have more rights, so the first round keeps it. Each round may create objects for the next. */
+const BORROWING_ROUNDS = ["ids", "ids and token", "ids and token"] as const;
 
 interface Sequence {
   readonly accepted: Accepted[];
@@ -53,10 +53,10 @@ export class OrderedReplay {
         .filter(({ request }) => request.route === this.#at(index).route && formOf(request) === form);
       if (refusals.length < LIMITS.refusals && alike.length < LIMITS.alike) await this.#place(index);
     }
-    for (let round = 0; round < BORROWING_ROUNDS; round += 1)
+    for (const what of BORROWING_ROUNDS)
       for (const index of [...this.#refused.keys()]) {
         const accepted = this.#sequences.flatMap(({ responses }) => [...responses.keys()]);
-        if (!READS.test(this.#at(index).method) && this.#links.borrow(index, accepted)) await this.#place(index);
+        if (!READS.test(this.#at(index).method) && this.#links.borrow(index, accepted, what)) await this.#place(index);
       }
     const sequences = this.#sequences.map(({ accepted }) => accepted);
     const idle = sequences.flat().filter((one) => writtenBy(one).length === 0);
