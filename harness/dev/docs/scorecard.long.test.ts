@@ -26,3 +26,12 @@ test.each(examples)(
     else expect(routes?.[0]?.cells?.find(({ situation }) => situation === bug)?.state, output).toBe("fail");
   },
 );
+
+test("a crash that --quick leaves out for a failed error trial earns no tick", { timeout: 400_000 }, async () => {
+  const [, block] = examples[0] ?? expect.fail("the page has no example");
+  const commands = [`${copyCommand}BUG=crash npx idemproof run rides --quick || true\n`, "cat reports/latest/report.json\n"];
+  const [output, json = ""] = await runGuide({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
+  const { routes }: Report = JSON.parse(json);
+  const states = Object.fromEntries(routes?.[0]?.cells?.map(({ situation, state }) => [situation, state]) ?? []);
+  expect(states, output).toMatchObject({ errors: "fail", crash: "limit" });
+});

@@ -31,6 +31,8 @@ export class Findings {
    * A kill at that point would test nothing new.
    */
   readonly stops = new Set<number>();
+  /** The entries of `stops` whose trial ended in a wrong state. */
+  readonly wrongStops = new Set<number>();
   readonly #seen: { readonly family: string; readonly review: TrialReview }[] = [];
   #failures: FailedPlan[] = [];
 

@@ -155,6 +155,8 @@ export class RouteRun {
     if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
     const endedAtMs = Date.now();
     const last = await this.#decide(plan, first);
+    if (last !== null && isWrong(last.review) && first.play.stoppedAfter !== undefined)
+      findings.wrongStops.add(first.play.stoppedAfter);
     if (last !== null && !isWrong(last.review)) this.#noteForLateWrites(plan, first, last, endedAtMs);
     return last;
   }

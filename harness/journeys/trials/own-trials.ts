@@ -3,6 +3,7 @@
  * and faults.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../core/grouped.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -100,6 +101,10 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const facts = { isOnce, stops: run.findings.stops, records };
   const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
   const plans = killTrials(own, extent.isQuick, facts);
+  // An error trial stands for the kill at the same step, but it earns no tick for that kill if it went wrong.
+  const stops = new Set([...facts.stops].filter((one) => !run.findings.wrongStops.has(one)));
+  if (plans.length > 0 && !isDeepStrictEqual(plans, killTrials(own, extent.isQuick, { ...facts, stops })))
+    run.noteGap("crash", "limit", "--quick leaves out the crash at a step where an error went wrong. Run without it");
   if (plans.length === 0) run.noteGap("crash", "limit", isObserved(handler) ? LEFT_BY_QUICK : UNOBSERVED);
   await tryAll(run, plans);
 }
