@@ -29,7 +29,10 @@ test.each(examples)(
 
 test("a crash that --quick leaves out for a failed error trial earns no tick", { timeout: 400_000 }, async () => {
   const [, block] = examples[0] ?? expect.fail("the page has no example");
-  const commands = [`${copyCommand}BUG=crash npx idemproof run rides --quick || true\n`, "cat reports/latest/report.json\n"];
+  const commands = [
+    `${copyCommand}BUG=crash npx idemproof run rides --quick || true\n`,
+    "cat reports/latest/report.json\n",
+  ];
   const [output, json = ""] = await runGuide({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
   const { routes }: Report = JSON.parse(json);
   const states = Object.fromEntries(routes?.[0]?.cells?.map(({ situation, state }) => [situation, state]) ?? []);

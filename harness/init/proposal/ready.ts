@@ -22,6 +22,7 @@ const PATHS = [
   "/openapi.json",
   "/health/",
   "/admin/login/",
+  "/docs",
 ];
 const HINTS_MAX = 4;
 /** The wait before each round. A service may respond with 503 while it warms up. */

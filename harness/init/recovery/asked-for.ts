@@ -12,10 +12,10 @@ import { type Variable, variablesFor } from "../project/settings/variables.ts";
 import { sqlKindOf } from "../project/stacks/stack.ts";
 
 const COMPLAINT =
-  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|placeholder|\bset the\b/i;
+  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|input_value=None|placeholder|\bset the\b/i;
 /** A bug in the code, whose message has the name of any property. */
 const OF_CODE = /Cannot (read|destructure) propert|AssertionError/;
-const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*Field required)/gm;
+const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*(?:Field required|.*input_value=None))/gm;
 const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
 const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
 const HEADER =

@@ -14,6 +14,7 @@ import { cachesIn } from "./cache-experiment.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { Writer } from "./find-writers.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
+import { rateLimitersIn } from "./rate-limiters.ts";
 import { requestRecordsIn } from "./request-records.ts";
 import { storedEvidence } from "./stored-evidence.ts";
 
@@ -30,7 +31,8 @@ export async function rolesIn(
   const stored = storedEvidence(all);
   const ofEachRequest = await requestRecordsIn(tools, target, all);
   const caches = await cachesIn(tools, target, all, stored.holdsKey);
-  return { ofEachRequest, evidence: { ...stored, caches, polled: [], transient: [] } };
+  const rateLimiters = await rateLimitersIn(tools, target, all);
+  return { ofEachRequest, evidence: { ...stored, caches, rateLimiters, polled: [], transient: [] } };
 }
 
 export async function factsOf(writer: Writer, all: readonly JourneyRequest[], journey: string, roles?: JourneyRoles) {

@@ -41,7 +41,10 @@ export function promisesOnce({ name, facts }: RouteGroup): boolean {
 
 /** Whether the role (such as "log") applies only to the written column, and not to its whole table. */
 export function isColumnRole({ facts }: RouteGroup, write: StateDifference, { kind }: Role): boolean {
-  const tables = kind === "request-log" ? facts.ofEachRequest : facts.snapshot?.logs;
+  const tables =
+    kind === "request-log" && facts.ofEachRequest
+      ? [...facts.ofEachRequest, ...(facts.evidence?.rateLimiters ?? [])]
+      : facts.snapshot?.logs;
   if (kind === "keys" || kind === "cache" || isListed(tables ?? [], { table: write.change.place })) return false;
   return tables !== undefined || !isNamedAsRecord(write.change.place);
 }
@@ -104,6 +107,7 @@ function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   const { ofEachRequest = [], route } = group.facts;
   if (senseOfTable(place) === "effect") return false;
+  if (write.change.expires && group.facts.evidence?.rateLimiters?.includes(place)) return true;
   const isCounter = write.column !== undefined && ofEachRequest.includes(siteOfDifference(write));
   // An expiring Redis key may hold a number and still be a request log, as a rate-limit counter is.
   const isRow = ofEachRequest.includes(place) && (write.change.expires || !hasClearQuantity(group, write));

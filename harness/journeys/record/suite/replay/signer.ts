@@ -36,11 +36,10 @@ export class Signer {
       const result = await send({ ...request, ...webhook });
       if (typeof result !== "string") return result;
     }
-    // An API key from the env file of the tests gives way to that of the service.
-    const headers = request.headers.map(
-      ([name, text]) => [name, text.replace(/\S+$/, (one) => this.#secrets.get(one) ?? one)] as const,
-    );
-    const result = await this.#tryKeys({ ...request, headers }, send);
+    const replaced = withSecrets(request, this.#secrets);
+    let result = await this.#tryKeys(request, send);
+    if (typeof result === "string" && !isDeepStrictEqual(replaced, request))
+      result = await this.#tryKeys(replaced, send);
     if (typeof result !== "string" || webhooks === undefined) return result;
     const seconds = Math.round((Date.now() - request.atMs) / 1000);
     return `${result}. Its signature is ${seconds} s old, and no new signature was accepted: give the service its webhook secret in start.env`;
@@ -63,4 +62,12 @@ export class Signer {
     }
     return reason ?? "";
   }
+}
+
+/** Replaces an API key or a password of the tests with that of the service, in the headers and in a JSON body. */
+function withSecrets<Request extends NamedRequest>(request: Request, secrets: ReadonlyMap<string, string>): Request {
+  const headers = request.headers.map(([name, text]) => [name, text.replace(/\S+$/, (one) => secrets.get(one) ?? one)]);
+  let body = Buffer.from(request.body, "base64").toString("latin1");
+  for (const [tested, real] of secrets) body = body.replaceAll(JSON.stringify(tested), () => JSON.stringify(real));
+  return { ...request, headers, body: Buffer.from(body, "latin1").toString("base64") };
 }

@@ -8,6 +8,7 @@ import { projectOf, testFilesIn } from "../test-files.ts";
 const KEY_NAME = /secret|signing|(jwt|token|session|cookie|auth|app)_?key/i;
 const OF_OTHERS = /stripe|aws|s3|client|webhook|oauth|captcha|github|google/i;
 const IN_ENV_FILE = /^(?:export )?(\w+)\s*=\s*["']?(.*?)["']?\s*$/gm;
+const SET_IN_CODE = /(?:process\.env\.|env(?:iron)?\[["']|setenv\(["'])(\w+)["'\]]*(?: =|,) ["']([^"'\s]{4,})["']/g;
 const QUOTED = /(["'])([^"']{3,})\1(?=\W*$|\W*\s(#|\/\/))/;
 /** Each key costs one more try of each refused request, until a key has worked. */
 const KEYS_MAX = 5;
@@ -40,12 +41,22 @@ export function secretTextsOf(target: Target): readonly string[] {
   return [...new Set([...settings.flatMap((one) => Object.values(one)), ...literals])].filter(Boolean);
 }
 
-/** For each secret in the env files of the tests: the other value that the service has in that variable. */
+/** For each secret that the tests set in an env file or in code: the other value that the service has in that variable. */
 export function replacedSecretsOf(target: Target): ReadonlyMap<string, string> {
-  const ofTests = testSettingsIn(new ProjectFiles(projectOf(target)));
-  const pairs = Object.entries(target.file.start?.env ?? {}).flatMap(([name, value]) => {
-    const tested = ofTests[name];
-    return tested && value && tested !== value && /(SECRET|KEY|TOKEN)$/.test(name) && !OF_OTHERS.test(name)
+  const files = new ProjectFiles(projectOf(target));
+  const assigned = testFilesIn(files.directory).flatMap(({ text }) => [...text.matchAll(SET_IN_CODE)]);
+  const ofTests = [
+    ...Object.entries(testSettingsIn(files)),
+    ...assigned.map(([, name = "", value]) => [name, value] as const),
+  ];
+  const pairs = ofTests.flatMap(([name, tested]) => {
+    const value = target.file.start?.env[name];
+    return tested &&
+      value &&
+      tested !== value &&
+      /(SECRET|KEY|TOKEN|PASSWORD)$/.test(name) &&
+      !value.includes("${") &&
+      !OF_OTHERS.test(name)
       ? [[tested, value] as const]
       : [];
   });

@@ -1,0 +1,57 @@
+/**
+ * Finds the counters of rate limiters by experiment. Such a counter is an expiring Redis key that also grows for a
+ * refused request without a body and without credentials. That request has no customer, so the counter is no paid quota.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { TrialTools } from "../../runner/trials/trial.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { CleanPlays } from "../play/clean/clean-plays.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import { exactRequest, headersOf } from "./exact-request.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+
+/** The number of routes to try for each key pattern, because some routes check the credentials before they count. */
+const PROBES_MAX = 3;
+
+/** Resolves to the patterns of the keys, such as `redis:limit:*`. */
+export async function rateLimitersIn(
+  tools: TrialTools,
+  target: RestorableTarget,
+  all: readonly JourneyRequest[],
+): Promise<readonly string[]> {
+  const writes = all
+    .filter(({ answer, request }) => answer !== "untested" && request.method !== "GET")
+    .flatMap((one) =>
+      one.changes.flatMap(({ place, expires, cells }) =>
+        expires && /^\d+$/.test(cells["value"] ?? "") ? { place, one } : [],
+      ),
+    );
+  const limiters: string[] = [];
+  for (const [place, same] of grouped(writes, (write) => write.place))
+    for (const [{ one }] of [...grouped(same, (write) => write.one.route).values()].slice(0, PROBES_MAX))
+      if (!limiters.includes(place) && (await countsRefusals(tools, target, one, place))) limiters.push(place);
+  return limiters;
+}
+
+async function countsRefusals(
+  tools: TrialTools,
+  target: RestorableTarget,
+  recorded: JourneyRequest,
+  place: string,
+): Promise<boolean> {
+  const { name, request, before } = recorded;
+  const host = headersOf(request).filter(([header]) => /^host$/i.test(header));
+  const empty = exactRequest(request.method, request.path.replace(/\?.*/s, ""), host, new Uint8Array());
+  const play = await new CleanPlays(tools, target, { ...recorded, request: empty }, before).begin(
+    sequenceTrial("clean", [name]),
+  );
+  // The first request creates the counter, and the second one shows whether it counts.
+  await play.send([name], 0);
+  const between = await target.checkpoint();
+  const [response] = await play.send([name], 0);
+  const changes = target.changes(between, await target.checkpoint()).filter((one) => one.place === place);
+  // The real request may write further keys of the same pattern, which may be effects.
+  const isWhole = changes.length >= recorded.changes.filter((one) => one.place === place).length;
+  const countsOne = changes.every(({ cells, was }) => Number(cells["value"]) - Number(was?.["value"]) === 1);
+  return response?.reading === "refusal" && isWhole && countsOne;
+}
