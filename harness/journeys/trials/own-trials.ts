@@ -183,8 +183,11 @@ function effectOf(run: RouteRun, { play, trial }: CleanPlay): RepeatEffect {
   const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
   // A login writes only sessions and logs, which the judge ignores.
   // So twice as many writes also count as a second execution.
-  const once = run.plays.trials[0]?.end.changes ?? [];
-  const isDoubled = !run.plays.main.onceBy && trial.end.changes.length >= 2 * once.length;
+  const limiters = run.facts.evidence?.rateLimiters ?? [];
+  const [once = 0, twice = 0] = [run.plays.trials[0], trial].map(
+    (one) => one?.end.changes.filter(({ place }) => !limiters.includes(place)).length,
+  );
+  const isDoubled = !run.plays.main.onceBy && twice >= 2 * once;
   if (isDoubled || run.judge.runsAgain(run.record(), trial)) return "runs-again";
   return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
 }

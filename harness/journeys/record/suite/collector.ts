@@ -6,7 +6,7 @@ import { bodyTextOf, exactRequest } from "../exact-request.ts";
 import { type RowReading, readRowsBefore } from "./database/row-reading.ts";
 import type { SuiteDatabase } from "./database/suite-database.ts";
 import type { WriteWindow } from "./database/write-window.ts";
-import type { Harvest, NamedRequest, SuiteRequest } from "./harvest.ts";
+import type { Harvest, LoggedRequest, SuiteRequest } from "./harvest.ts";
 import { type AfterMessage, type BeforeMessage, type HookMessage, responseIn } from "./hooks/hook-message.ts";
 import { RequestLog } from "./request-log.ts";
 import { responseInWords } from "./response-words.ts";
@@ -98,8 +98,8 @@ export class Collector {
   async #end(message: AfterMessage, { atMs, counts, window, reading }: OpenRequest): Promise<void> {
     const { method, path, headers, body, status } = message.sent;
     const request = exactRequest(method, path, headers, Buffer.from(body, "base64"));
-    const named = { ...message.sent, ...this.#nameOf(request, message.params), atMs };
-    const [{ route }, response] = [named, responseIn(message)];
+    const named = { ...message.sent, ...this.#nameOf(request, message.params), atMs, response: responseIn(message) };
+    const { route, response } = named;
     counts.hasOperations ||= route.split(" ").length > 2;
     keepSecretsOf({ headers: request.headers, url: path, body: bodyTextOf(request) });
     if (status >= 400) {
@@ -107,7 +107,7 @@ export class Collector {
         this.#gaps.set(route, `no test gets a success from it. The first one got ${responseInWords(response)}`);
       return;
     }
-    this.#log.add(message.process, { ...named, response });
+    this.#log.add(message.process, named);
     counts.hasWritten ||= window.hasWritten;
     if (READS.test(method) && !window.hasWritten) return;
     if (!READS.test(method) || !window.hasOverlap)
@@ -124,7 +124,7 @@ export class Collector {
   }
 
   /** Returns false if the requests that are already kept change the same tables, with no more mocks. */
-  async #keep(sent: NamedRequest, reading: RowReading, window: WriteWindow): Promise<boolean> {
+  async #keep(sent: LoggedRequest, reading: RowReading, window: WriteWindow): Promise<boolean> {
     const { changed, rowsBefore } = await reading.compare();
     if (changed.length === 0 && READS.test(sent.method)) return !this.#gaps.delete(sent.route);
     const name = `${sent.route} ${changed}`;

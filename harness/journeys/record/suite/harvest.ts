@@ -11,7 +11,7 @@ export interface NamedRequest extends SentRequest {
   readonly atMs: number;
 }
 
-export interface SuiteRequest extends NamedRequest {
+export interface SuiteRequest extends LoggedRequest {
   /** The rows that the test saw before the request. */
   readonly rows: TestRows;
   /** The tables that the request changed in its test. */

@@ -8,6 +8,7 @@ function request(route: string, changed: string[], ...replaced: string[]): Suite
   return {
     route,
     formerRoute: route,
+    response: { status: 200, headers: {}, body: "" },
     method,
     path,
     headers: [],

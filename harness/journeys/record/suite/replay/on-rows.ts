@@ -32,7 +32,7 @@ async function sendOnRows(request: SuiteRequest, { target, start, client }: Repl
     await target.restore(start, { restarts: true });
     return `the rows of its test do not fit the schema of the service: ${messageOf(error)}`;
   }
-  const result = await client.send(request);
+  const result = await client.send(request, request.response);
   if (typeof result === "string") return result;
   const written = writtenBy(result);
   const missing = hasOverlap ? [] : changed.filter((table) => !written.includes(table));

@@ -26,7 +26,7 @@ export interface Accepted {
 
 export interface ServiceClient extends AsyncDisposable {
   /** Resolves to the reason if the service has refused the request. `tested`: the response that the test got. */
-  send(request: NamedRequest, tested?: TextResponse): Promise<Accepted | string>;
+  send(request: NamedRequest, tested: TextResponse): Promise<Accepted | string>;
 }
 
 export async function openServiceClient(
@@ -52,7 +52,7 @@ export async function openServiceClient(
     const response = { status: outcome.status, headers: outcome.headers, body: outcome.body.text };
     if (response.status !== status)
       return `the service responded with ${responseInWords(response)}, and its test got ${status}`;
-    if (tested && linker.isSuccess(request, tested) && !linker.isSuccess(request, response))
+    if (linker.isSuccess(request, tested) && !linker.isSuccess(request, response))
       return `the service responded with ${responseInWords(response, true)}, and its test got a success`;
     return { request, exchange, response };
   };
