@@ -76,6 +76,8 @@
 "A planned trial could not run, or your test no longer reaches a saved route":
   - "the repaired routes pass beside an unreached trial, and a route of the snapshot that the test no longer sends"
   - "a route that never plays clean is not tested, and prevents a pass"
+"In `run`, an in-process suite sends no successful writing request":
+  - "a suite whose writes are all refused gets a message with the refusal"
 "A route of an in-process suite cannot be replayed, and is not saved under `not replayed`":
   - "its repaired twin passes, once the snapshot lists the routes that do not replay"
 "A run of operations has `tables.undecided: inconclusive`, and sees no effect":

@@ -1,6 +1,5 @@
 /** Finds out whether `--record-command` names a suite of in-process tests, and saves its requests. */
 
-import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { EMBEDDED } from "../../environment/backend.ts";
 import { withSuiteDatabase } from "../../journeys/record/suite/database/server-choice.ts";
@@ -113,13 +112,12 @@ async function asSuite(given: Given, name: string, session: Session, provers: Pr
 function harvested(given: Given, name: string, session: Session, { lookAt }: Provers): Promise<Proof> {
   const { alone, environment } = singleStart(given, session);
   const [target, look] = [journeyTarget(alone), lookAt(given, session)];
-  const logCopy = join(target.directory, ".idemproof", "suites", `${encodeURIComponent(name)}.log`);
   return withSuiteDatabase(environment.database ?? EMBEDDED, (database) =>
     firstLook(target, { ...environment, ...database.options }, async (running, signal, progress) => {
       // This comes first, because the suite stops the service, and may add a database file of its own.
       const proof = await look(running, signal, async () => []);
       progress.step(`running the suite ${name}`);
-      const harvest = await runSuite(name, { target, running, database, signal, tell: progress.step, logCopy });
+      const harvest = await runSuite(name, { target, running, database, signal, tell: progress.step });
       await new SavedHarvest(journeyTarget(proof.given), name).write(harvest);
       return { ...proof, requests: harvest.requests, notes: [...proof.notes, ...harvest.notes] };
     }),

@@ -1,6 +1,7 @@
 /** Makes the recording of a journey with `suite`: from its saved harvest, or from a new one if that no longer fits. */
 
 import { join } from "node:path";
+import { Failure } from "../../../core/fail.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { EMBEDDED } from "../../../environment/backend.ts";
 import { Environment } from "../../../environment/environment.ts";
@@ -19,6 +20,7 @@ import type { Harvest } from "./harvest.ts";
 import { type Replayed, replay } from "./replay/replay.ts";
 import { runSuite } from "./run-suite.ts";
 import { SavedHarvest } from "./saved-harvest.ts";
+import { SuiteFailure } from "./suite-failure.ts";
 
 const REASONS_MAX = 5;
 const ERROR_CHARACTERS_MAX = 300;
@@ -107,5 +109,9 @@ async function newHarvest(
     } as const;
     await using environment = await Environment.open(target, options);
     return await runSuite(name, { target, running: environment.target, database, signal, tell });
+  }).catch((error: unknown) => {
+    if (!(error instanceof SuiteFailure)) throw error;
+    // A report gives the reason for its verdict on one line.
+    throw new Failure(error.code, error.message.replace(/:\n\s*/g, ": ").replace(/\n\s*/g, "; "), { cause: error });
   });
 }

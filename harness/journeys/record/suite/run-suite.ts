@@ -36,7 +36,16 @@ export async function runSuite(name: string, setting: SuiteSetting): Promise<Har
   await running.controls.kill?.(0);
   const collector = new Collector(database, routeNamerFor(new ProjectFiles(projectOf(target)).sources));
   using hooks = await HookFolder.open(join(running.names["scratch"] ?? "", "suite"), collector.take);
-  const run = (command: string) => runSuiteCommand(command, setting, timeoutMs, () => collector.activeAt);
+  // The notes of a saved harvest name the log, so it must outlast the report of this run.
+  const logOf = (command: string) =>
+    join(
+      target.directory,
+      ".idemproof",
+      "suites",
+      `${encodeURIComponent(name)}${command === suite ? ".plain" : ""}.log`,
+    );
+  const run = (command: string) =>
+    runSuiteCommand(command, setting, logOf(command), timeoutMs, () => collector.activeAt);
   const counting = tellingCount(
     () => collector.count,
     (count) => tell(`running the suite ${name}: ${count}`),

@@ -23,8 +23,6 @@ export interface SuiteSetting {
   readonly database: SuiteDatabase;
   readonly signal: AbortSignal;
   readonly tell: (progress: string) => void;
-  /** Where to keep the output of the suite, if the logs of this environment are temporary. */
-  readonly logCopy?: string;
 }
 
 export interface SuiteEnd {
@@ -38,10 +36,11 @@ export interface SuiteEnd {
   readonly isHanging: boolean;
 }
 
-/** `hookAt` returns when a hook last sent a message, by `performance.now()`. */
+/** The output is kept at `logCopy`. `hookAt` returns when a hook last sent a message, by `performance.now()`. */
 export async function runSuiteCommand(
   command: string,
-  { target, running, database, signal, logCopy }: SuiteSetting,
+  { target, running, database, signal }: SuiteSetting,
+  logCopy: string,
   timeoutMs: number,
   hookAt: () => number,
 ): Promise<SuiteEnd> {
@@ -51,6 +50,8 @@ export async function runSuiteCommand(
   const began = performance.now();
   // If the service runs in a copy whose config files have the addresses of the run, the suite needs that copy too.
   const [entering = ""] = /^\. \$\{files\}\/\S+ && /.exec(target.file.start?.command ?? "") ?? [];
+  // A bare `pytest` must come from the virtual environment of the service, even if the shell has not activated it.
+  const [venv = ""] = /(?<=^| )(\.\.\/)*\.?v?env\/bin(?=\/)/.exec(target.file.start?.command ?? "") ?? [];
   const stores = Object.keys(running.databases).filter(
     (one) => one === "postgres" || running.ownServers?.includes(one),
   );
@@ -59,7 +60,11 @@ export async function runSuiteCommand(
     .filter((one) => stores.includes(one))
     .map((one) => [`IDEMPROOF_${one.toUpperCase()}_PORT`, `\${${one}.port}`]);
   const variables = { ...suiteVariablesOf(target, stores), ...Object.fromEntries(ports) };
-  const { process, log } = await running.commands.startTest(entering + command, service, variables);
+  const { process, log } = await running.commands.startTest(
+    `${entering}export PATH="${venv && `$PWD/${venv}:`}$PATH:$PWD/node_modules/.bin"; ${command}`,
+    service,
+    variables,
+  );
   const isSilent = () => performance.now() - Math.max(began, hookAt(), database.activeAt) > timeoutMs;
   await until(() => process.exit !== null || signal.aborted || isSilent(), WHOLE_MS, LOOK_EVERY_MS);
   const { exit } = process;
@@ -67,7 +72,13 @@ export async function runSuiteCommand(
   await process.exited;
   signal.throwIfAborted();
   await redactAgain(log, secretsOf(target.file));
-  if (logCopy) await mkdir(dirname(logCopy), { recursive: true }).then(() => copyFile(log, logCopy));
+  // In a read-only project, only the log of this run remains.
+  const kept = await mkdir(dirname(logCopy), { recursive: true })
+    .then(() => copyFile(log, logCopy))
+    .then(
+      () => logCopy,
+      () => log,
+    );
   const output = await logText(log);
   const [failures, hasPassed] = [failureCountIn(output), exit?.code === 0];
   const end =
@@ -75,7 +86,7 @@ export async function runSuiteCommand(
       ? `was ended after ${timeoutMs / 1000} s without a request or a statement (if it is only slow, raise its timeoutMs)`
       : `ended with ${exitInWords(exit)}${failures > 0 ? ` and ${counted(failures, "failing test")}` : ""}`;
   return {
-    log: relative(".", logCopy ?? log),
+    log: relative(".", kept),
     firstError: hasPassed ? "" : firstErrorIn(output),
     end,
     hasPassed,
