@@ -170,3 +170,56 @@ test("a route of FastAPI that needs an override is listed with it", async () => 
   // pytest-mock also patches the assertions of the mock library.
   expect(routes["POST /admin/spend"]?.match(/mocks \w+\.\w+/g)).toEqual(["mocks wallet.fill"]);
 }, 600_000);
+
+/** A payment needs the id and the cookie from the response that opened its cart. The tests mock the store. */
+const CARTS = `import os, psycopg, uuid, wallet
+def run(sql, *values):
+    with psycopg.connect(os.environ["DATABASE_URL"]) as db:
+        return db.execute(sql, values).rowcount
+def fill():
+    wallet.fill(), run("create table carts (id text primary key, owner text)")
+def begin(respond):
+    cart, owner = str(uuid.uuid4()), str(uuid.uuid4())
+    run("insert into carts values (%s, %s)", cart, owner)
+    response = respond({"id": cart})
+    response.set_cookie("owner", owner)
+    return response
+def pay(cart, cookies):
+    return wallet.spend() or 200 if run("select from carts where id = %s and owner = %s", cart, cookies.get("owner")) else 403`;
+
+const WITH_CARTS = {
+  Flask: {
+    "app.py": `import carts, flask
+app = flask.Flask(__name__)
+app.add_url_rule("/", "home", lambda: "")
+app.add_url_rule("/carts", "begin", lambda: carts.begin(flask.jsonify), methods=["POST"])
+app.add_url_rule("/carts/<cart>/pay", "pay", lambda cart: ("", carts.pay(cart, flask.request.cookies)), methods=["POST"])`,
+    "client.py": "from app import app\nclient = app.test_client()",
+  },
+  Django: {
+    "settings.py": 'SECRET_KEY, ROOT_URLCONF, ALLOWED_HOSTS = "any", "urls", ["*"]',
+    "urls.py": `import carts
+from django.http import HttpResponse, JsonResponse
+from django.urls import path
+urlpatterns = [path("", lambda _: HttpResponse()), path("carts", lambda _: carts.begin(JsonResponse)),
+    path("carts/<cart>/pay", lambda request, cart: HttpResponse(status=carts.pay(cart, request.COOKIES)))]`,
+    "client.py": "import django, django.test\ndjango.setup()\nclient = django.test.Client()",
+  },
+};
+
+test.each([
+  ["Flask", "-m flask run --port ${port}"],
+  ["Django", "-m django runserver --noreload ${port}"],
+] as const)(
+  "a suite of %s with a mocked store gets the real ids and cookies",
+  async (name, command) => {
+    const tests = `import carts, json, wallet
+from client import client
+carts.run, wallet.spend = lambda *_: 1, lambda: None
+assert client.post("/carts/%s/pay" % json.loads(client.post("/carts").text)["id"]).status_code == 200`;
+    const files = { ...WITH_CARTS[name], "carts.py": CARTS, "tests.py": tests };
+    const routes = await routesOf(files, command, "tests.py", "-c 'import carts; carts.fill()'");
+    expect(routes["POST /carts/:id/pay"]).toBe("fail");
+  },
+  600_000,
+);
