@@ -97,7 +97,7 @@ function hashOfFile(value: string): string {
   return lastFile.hash;
 }
 
-/** A time keeps its distance in days, so that a period which was extended twice still shows. */
+/** Masks a time as whole days from `beganMs`, so that two extensions of a period still differ from one. */
 function dayOf(time: string, beganMs: number): string {
   const days = Math.floor((epochMsOf(time) - beganMs) / DAY_MS + DAY_OFFSET);
   if (Number.isNaN(days) || (!time.includes(":") && Math.abs(days) > DAYS_MAX)) return time;

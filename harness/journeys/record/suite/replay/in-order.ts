@@ -117,7 +117,7 @@ export class OrderedReplay {
     if (response) responses.set(index, response);
   }
 
-  /** Resolves to the reason if the service refuses the request. The next request then undoes what that one wrote. */
+  /** Resolves to the reason if the service refuses the request. The stores are then restored before the next request. */
   async #send(index: number, sequence: Sequence): Promise<string | undefined> {
     const [original, { target, start, signer, client }] = [this.#at(index), this.#tools];
     const linked = { ...original, ...this.#links.linked(index, sequence.responses) };
