@@ -83,7 +83,7 @@ async function noteOnFailure(name: string, hooked: SuiteEnd, runPlain: () => Pro
   return `the suite ${name} ${end}${plain ? ", also without the hook" : ""}. Routes that only its failing tests reach may be missing${error}`;
 }
 
-/** A PostgreSQL server of the user is no risk, because database/shared-server.ts keeps the suite in its own databases. */
+/** A PostgreSQL server of the user is accepted, because database/shared-server.ts guards it against accidents. */
 function riskOf({ sandboxNotes, databases, ownServers = [] }: RunningTarget): string | undefined {
   if (sandboxNotes?.().includes(NO_SANDBOX)) return NO_SANDBOX;
   const isGiven = (name: string) =>

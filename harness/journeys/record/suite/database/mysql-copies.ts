@@ -1,5 +1,7 @@
 /** A suite on MySQL expects that a person has created and migrated its database. It gets a copy of the service's one. */
+
 import type { RunningTarget } from "../../../../environment/running-target.ts";
+import { quoted } from "../../../../stores/mysql/restored-schema.ts";
 
 /** Does nothing unless the run has started its own MySQL server. `nameOf` gets the name of the service's database. */
 export async function copyMysqlDatabase(
@@ -23,8 +25,4 @@ export async function copyMysqlDatabase(
     await session.query(definition);
     await session.query(`insert into ${quoted(table)} (${columns}) select ${columns} from ${main}.${quoted(table)}`);
   }
-}
-
-function quoted(name: string): string {
-  return `\`${name.replaceAll("`", "``")}\``;
 }

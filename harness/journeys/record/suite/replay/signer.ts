@@ -20,7 +20,7 @@ export class Signer {
     this.#target = target;
     this.#linker = linker;
     this.#secrets = replacedSecretsOf(target);
-    this.#keys = signingKeysOf(target);
+    this.#keys = signingKeysOf(target, this.#secrets);
   }
 
   /** Sends signed versions of the request until one is accepted. `original`: the request as its test sent it. */

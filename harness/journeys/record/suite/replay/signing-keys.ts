@@ -14,7 +14,7 @@ const QUOTED = /(["'])([^"']{3,})\1(?=\W*$|\W*\s(#|\/\/))/;
 const KEYS_MAX = 5;
 
 /** The most likely key comes first: `start.env` wins over the shell, `.env`, and the code. */
-export function signingKeysOf(target: Target): readonly string[] {
+export function signingKeysOf(target: Target, replacedSecrets: ReadonlyMap<string, string>): readonly string[] {
   const files = new ProjectFiles(projectOf(target));
   const lines = files.sources.flatMap(({ text }) => text.split("\n").filter((line) => KEY_NAME.test(line)));
   const ofEnvFiles = [".env", "../.env"].flatMap((path) => [...files.text(path).matchAll(IN_ENV_FILE)]);
@@ -27,7 +27,7 @@ export function signingKeysOf(target: Target): readonly string[] {
   const keys = named.flatMap(([name, value]) =>
     value && KEY_NAME.test(name) && !OF_OTHERS.test(name) && !/^[A-Z_]+$/.test(value) ? value : [],
   );
-  return [...new Set([...replacedSecretsOf(target).values(), ...keys])].slice(0, KEYS_MAX);
+  return [...new Set([...replacedSecrets.values(), ...keys])].slice(0, KEYS_MAX);
 }
 
 /** The strings with which a test may have signed a webhook: settings, and literals on lines that speak of signing. */
