@@ -55,6 +55,7 @@ async function initAndRun(words: readonly string[], options: Options): Promise<v
     minimise: true,
     minimize: true,
     updateRoutes: handOver.lacksSnapshots,
+    isFirstRun: true,
     started: handOver.started,
     ...(seed !== undefined && { seed }),
     ...(budget !== undefined && { budget: performance.now() + budget }),
@@ -69,6 +70,6 @@ async function initAndRun(words: readonly string[], options: Options): Promise<v
 function installed(part: TargetPart): TargetPart {
   const { file } = part.target;
   if (file.start === undefined) return part;
-  const { install: _, ...start } = file.start;
+  const { install: _install, built: _built, ...start } = file.start;
   return { ...part, target: { ...part.target, file: { ...file, start } } };
 }

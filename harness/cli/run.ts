@@ -32,6 +32,8 @@ interface Options extends RunChoices, DirectOptions {
   readonly open?: boolean;
   readonly timeout?: number;
   readonly updateRoutes?: boolean;
+  /** The run of `init --run`. */
+  readonly isFirstRun?: boolean;
 }
 
 export function runCommand(): Command {
@@ -80,12 +82,13 @@ export async function runAndPrint(
     return;
   }
   const signal = interruption();
-  await runTarget(options.updateRoutes ? forUpdate(parts, choices) : parts, choices, {
+  const marked = options.updateRoutes ? forUpdate(parts, choices, !options.isFirstRun) : parts;
+  await runTarget(marked, choices, {
     signal,
     progress,
     onJudged: async (whole) => {
       progress.end();
-      if (options.updateRoutes) await updateRoutes(parts, whole, choices);
+      if (options.updateRoutes) await updateRoutes(marked, whole, choices);
       const isNarrowed = Boolean(options.only ?? options.except);
       const notice = whole.parts[0]?.judgement.result === "fail" ? keylessNotice(parts[0].target, path) : null;
       return showVerdict(whole, {

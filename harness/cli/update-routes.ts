@@ -6,7 +6,11 @@ import type { WholeRun } from "../api/run/whole-run.ts";
 import type { TargetPart, TargetParts } from "../api/target/target-parts.ts";
 import { Failure } from "../core/fail.ts";
 
-export function forUpdate([first, ...others]: TargetParts, { shard }: RunChoices): TargetParts {
+export function forUpdate(
+  [first, ...others]: TargetParts,
+  { shard }: RunChoices,
+  acceptsUnreplayed: boolean,
+): TargetParts {
   if (![first, ...others].some(({ target }) => target.file.journeys))
     throw new Failure("usage", "--update-routes: found no `journeys`, expected a target file that has them");
   if (shard)
@@ -14,7 +18,10 @@ export function forUpdate([first, ...others]: TargetParts, { shard }: RunChoices
       "usage",
       "found --update-routes with --shard, expected one of them: all shards must read the same snapshot",
     );
-  const marked = (part: TargetPart): TargetPart => ({ ...part, target: { ...part.target, updatesSnapshots: true } });
+  const marked = (part: TargetPart): TargetPart => ({
+    ...part,
+    target: { ...part.target, updatesSnapshots: true, acceptsUnreplayed },
+  });
   return [marked(first), ...others.map(marked)];
 }
 

@@ -69,7 +69,7 @@ effects: { sql: select id as operation from ledger, on: oracle }
     '2:1: start: found no ${port} in env or command, expected a line such as PORT: "${port}" in env: Idemproof sends its requests to that port',
     "4:16: start.env.PORT: found ${prot}, which Idemproof does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; did you mean port?",
     "5:13: start.replicas: found 99, expected a whole number from 1 to 16",
-    '6:3: start.raedy: found the unknown name "raedy", expected one of directory, install, built, migrate, cache, prepare, seed, prepareMs, files, command, compose, env, beside, redeploy, baseline, replicas, ready, readyStatus, readyMs, sandbox, storeProxy, lines, toxiproxy; did you mean ready?',
+    '6:3: start.raedy: found the unknown name "raedy", expected one of directory, install, built, migrate, cache, prepare, seed, prepareMs, files, command, compose, env, beside, redeploy, baseline, replicas, ready, readyStatus, readyMs, sandbox, storeProxy, lines, toxiproxy, skipMigrations; did you mean ready?',
     '9:24: operations.create.request.method: found "GET", expected POST, PUT, PATCH, or DELETE. A GET needs `once` or `scheduled`, or must be a member of a group, as in `related: { order-paid: { same: [create, <delivery>] } }`',
     '9:35: operations.create.request.path: found "orders", expected a path such as /orders, without a host, and with %20 for a space',
     '10:14: operations.create.success: found "created", expected a list of at least 1, each element a status from 100 to 599',

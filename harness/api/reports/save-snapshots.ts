@@ -29,7 +29,7 @@ export function routeGroupsOf({ history }: Judgement): readonly RouteGroup[] {
  * of other routes go.
  */
 export async function saveSnapshots(
-  { file, directory }: Target,
+  { file, directory, acceptsUnreplayed }: Target,
   groups: readonly RouteGroup[],
   extent: "some" | "all" | "only",
 ): Promise<readonly string[]> {
@@ -50,7 +50,8 @@ export async function saveSnapshots(
     const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
     const isComplete = extent === "only" && own.length > 0;
     const gaps = own.flatMap(({ facts }) => facts.notReplayed ?? []);
-    const text = withUnreplayed(updatedSnapshot(old, seen, isComplete, logs), gaps, isComplete);
+    const updated = updatedSnapshot(old, seen, isComplete, logs);
+    const text = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
     if (text !== old) await write(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
     const unsafe = new Set(own.flatMap(({ facts }) => (facts.wasSafe ? facts.route : [])));
@@ -58,9 +59,7 @@ export async function saveSnapshots(
       text === old
         ? `${shownPath(path)} is unchanged`
         : `wrote ${shownPath(path)} with what a repeat does on ${counted(length, "route")}: review and commit it`,
-      ...(gaps.length > 0
-        ? [`it lists ${counted(gaps.length, "route")} under \`not replayed\`, each with its reason`]
-        : []),
+      ...(gaps.length > 0 ? [unreplayedLine(counted(gaps.length, "route"), acceptsUnreplayed)] : []),
       ...(logs?.length
         ? [`it lists ${logs.join(", ")} as logs, by their names: remove each that holds an effect`]
         : []),
@@ -71,6 +70,12 @@ export async function saveSnapshots(
     );
   }
   return lines;
+}
+
+function unreplayedLine(routes: string, isAccepted = false): string {
+  return isAccepted
+    ? `it lists ${routes} under \`not replayed\`, each with its reason`
+    : `${routes} of the suite did not replay. A run exits with 3 until you repair that, or accept it with --update-routes`;
 }
 
 function logsIn(groups: readonly RouteGroup[]): readonly string[] {

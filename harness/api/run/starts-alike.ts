@@ -12,7 +12,7 @@ function decisivePartOf(file: TargetFile): unknown {
   const part = {
     ...without(file, ["contract", "known", "patienceMs"]),
     dependencies,
-    start: without(start, ["install", "ready", "readyStatus", "readyMs"]),
+    start: without(start, ["install", "built", "ready", "readyStatus", "readyMs"]),
     journeys: Object.entries(journeys).map(([name, one]) => [
       name,
       without(one, ["snapshot", "saved", "routes", "logs"]),

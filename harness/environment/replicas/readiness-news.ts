@@ -33,9 +33,11 @@ export function readinessNews(name: string, onStep: (step: string) => void, fixI
     const fix = problem instanceof NotReadyResponse || performance.now() < fixAt ? null : fixIn(await endOfLog(log));
     const news = `${name} is not ready yet: ${messageOf(problem)}${logged ? `; it logged: ${logged.trim()}` : ""}`;
     const text = news.replaceAll(/\p{Cc}/gu, " ") + fixLine(fix);
-    if (shown.has(text)) return;
-    shown.add(text);
-    if (logged === undefined && fix === null && !(problem instanceof NotReadyResponse)) return onStep(text);
+    const isNormal = logged === undefined && fix === null && !(problem instanceof NotReadyResponse);
+    const line = isNormal ? `waiting for ${name} to start` : text;
+    if (shown.has(line)) return;
+    shown.add(line);
+    if (isNormal) return onStep(line);
     warnings += 1;
     warn(text);
   };

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { dateBack, whyBuild } from "./built-program.ts";
+import { checkUnbuilt, dateBack, hasBuildStep, whyBuild } from "./built-program.ts";
 
 const TARGET = `name: shop
 start: { install: mvn package, command: "java \${port}", ready: GET / }
@@ -15,7 +15,7 @@ async function builtProject() {
     utimesSync(join(root, name), 0, name.endsWith(".jar") ? 2_000 : 1_000);
   writeFileSync(join(root, "shop.yaml"), TARGET);
   const target = await readTarget(join(root, "shop.yaml"));
-  return { root, reason: () => whyBuild(target, "target/a-*.jar") };
+  return { root, target, reason: () => whyBuild(target, "target/a-*.jar") };
 }
 
 test.each([
@@ -44,4 +44,18 @@ test("an edit during a build leads to another build", async () => {
   const { root, reason } = await builtProject();
   dateBack(join(root, "target/a-*.jar"), 999_000);
   expect(reason()).toContain("is newer");
+});
+
+test("a program without a build step is refused only if its code is newer", async () => {
+  const { root, target } = await builtProject();
+  const check = () => checkUnbuilt(target, "target/a-*.jar");
+  writeFileSync(join(root, "src/notes.txt"), "new");
+  expect(check).not.toThrow();
+  writeFileSync(join(root, "src/A.java"), "new");
+  expect(check).toThrow("is older than its source src/A.java");
+});
+
+test("installing packages is no build step", () => {
+  const installs = [undefined, "cd 'api' && { test -d node_modules || npm ci; }", "npm ci && npm run build", "make"];
+  expect(installs.map((one) => hasBuildStep(one))).toEqual([false, false, true, true]);
 });

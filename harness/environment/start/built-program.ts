@@ -1,12 +1,15 @@
 /** `start.built`: as `make` does, a run builds only if a source is newer than the program. */
+
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync, utimesSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import type { Target } from "../../model/target/target.ts";
 import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin, withParents } from "../sandbox/paths.ts";
+import { pathsMatching } from "./file-pattern.ts";
 
 /** A longer walk would delay each run by seconds. */
 const ENTRIES_MAX = 100_000;
@@ -16,9 +19,44 @@ const OF_TOOLS =
 /** Results of builds, notes, and saved output. Among the sources, a file with such a name may be a resource. */
 const BESIDE_MANIFEST = /^(target|build|dist|out|known\.json)$|\.(md|log|txt|out|err|har)$/;
 
+const NO_BUILD =
+  /^((test|\[|cd|echo|true|export|mkdir|cp|ln|pip3?)( .*)?|(npx --yes )?(npm|pnpm|yarn|bun)( (ci|i|install))?( -\S+)*|npx prisma generate|go mod download|)$/;
+const SCRIPT = /\.[cm]?[jt]sx?$/;
+const COMPILED = /\.(go|rs|java|kt|scala|cs|c|cc|cpp|h)$/;
+const TEST = /(^|\/)(tests?|__tests__|e2e)\/|[._](test|spec)\.\w+$/;
+/** A checkout writes a committed program and its sources within this time, in any order. */
+const CHECKOUT_MS = 2_000;
+
+/** Whether the command does more than install packages. */
+export function hasBuildStep(install = ""): boolean {
+  return install.split(/[;&|(){}\n]+/).some((step) => !NO_BUILD.test(step.trim()));
+}
+
+/** Refuses a program that no step builds, if it is older than its code. Other files may change without a build. */
+export function checkUnbuilt(target: Target, built: string): void {
+  const { directory } = extentOf(target);
+  const programs = programsAt(resolve(directory, built));
+  const [program] = programs;
+  if (program === undefined) return;
+  const isScript = SCRIPT.test(program);
+  // An incremental compiler rewrites only the files that have changed, and so may leave the entry file alone.
+  const folder = isScript && /^(.*\/)?(dist|build|out|lib)\//.exec(built)?.[0];
+  const scripts = folder ? ["*js", "*/*js", "*/*/*js", "*/*/*/*js"] : [];
+  const outputs = [...programs, ...scripts.flatMap((one) => pathsMatching(directory, folder + one))];
+  const isCommitted = spawnSync("git", ["ls-files", "--error-unmatch", program], { cwd: directory }).status === 0;
+  const builtMs = Math.max(...outputs.map((path) => statSync(path).mtimeMs)) + (isCommitted ? CHECKOUT_MS : 1);
+  const isCode = (path: string): boolean => (isScript ? SCRIPT : COMPILED).test(path) && !TEST.test(path);
+  const source = newerSource(target, outputs, builtMs, isCode);
+  if (source)
+    throw new Failure(
+      "usage",
+      `start.built: ${built} is older than its source ${source}, and start.install does not build it, so the run would test old code. Build it now, or add its build command to start.install`,
+    );
+}
+
 /** Null: the program is up to date. */
 export function whyBuild(target: Target, built: string): string | null {
-  const { directory, root, copied } = extentOf(target);
+  const { directory, root } = extentOf(target);
   const programs = programsAt(resolve(directory, built));
   if (programs.length === 0) return `${built} does not exist`;
   const hasPackages = withParents(directory).some(
@@ -26,17 +64,31 @@ export function whyBuild(target: Target, built: string): string | null {
   );
   if (target.file.start?.install?.includes("node_modules") && !hasPackages) return "node_modules does not exist";
   const builtMs = Math.min(...programs.map((path) => statSync(path).mtimeMs));
+  const source = newerSource(target, programs, builtMs, () => true);
+  return source === undefined
+    ? "the project has too many files to compare"
+    : source && `${source} is newer than ${built}`;
+}
+
+/** Null: no source is newer. Undefined: the project has too many files to tell. */
+function newerSource(
+  target: Target,
+  programs: readonly string[],
+  builtMs: number,
+  counts: (path: string) => boolean,
+): string | null | undefined {
+  const { directory, root, copied } = extentOf(target);
   const skipped = new Set([...programs, ...ignoredByGit(root), ...testsOf(target, directory)]);
   const paths = new Set(copied);
   for (const path of paths) {
-    if (paths.size > ENTRIES_MAX) return "the project has too many files to compare";
+    if (paths.size > ENTRIES_MAX) return undefined;
     const facts = orElse(() => statSync(path), null);
     const names = facts?.isDirectory() ? orElse(() => readdirSync(path), []) : [];
     const isTop = path === root || path === directory || names.some((name) => MANIFESTS.includes(name));
     // The time of a folder shows that a source was removed. At the top of a project, each new output changes it too.
     if (facts !== null && !isTop && facts.mtimeMs >= builtMs && !programs.some((one) => dirname(one) === path)) {
       if (isTargetFile(path) || isSavedOutput(path) || (names.length > 0 && holdsOnlyRuns(path))) continue;
-      return `${relative(directory, path)} is newer than ${built}`;
+      if (counts(relative(directory, path))) return relative(directory, path);
     }
     for (const name of names) {
       const isSkipped = OF_TOOLS.test(name) || (isTop && BESIDE_MANIFEST.test(name));
@@ -57,9 +109,7 @@ export function dateBack(path: string, toMs: number): void {
 
 /** The name of the file may have a `*`, as for a version. */
 function programsAt(path: string): readonly string[] {
-  const pattern = new RegExp(`^${basename(path).replaceAll(/\W/g, (one) => (one === "*" ? ".*" : `\\${one}`))}$`);
-  const names = orElse(() => readdirSync(dirname(path)), []).filter((name) => pattern.test(name));
-  return names.map((name) => join(dirname(path), name)).filter(existsSync);
+  return pathsMatching(dirname(path), basename(path));
 }
 
 /** Folders that a build generates. An ignored file, such as local settings, may be a source. */

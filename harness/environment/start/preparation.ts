@@ -14,8 +14,9 @@ import { SharedMigration } from "../migration/shared-migration.ts";
 import { StartMigration } from "../migration/start-migration.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
-import { dateBack, whyBuild } from "./built-program.ts";
+import { checkUnbuilt, dateBack, hasBuildStep, whyBuild } from "./built-program.ts";
 import { withConfigFiles } from "./config-files.ts";
+import { checkMigrations } from "./omitted-migrations.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
 
 /** The environments of one run share it. */
@@ -72,7 +73,13 @@ async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepO
     start: { built, install: command },
     directory,
   } = options;
-  if (built === undefined || command === undefined) return install(reaper, options);
+  checkMigrations(options.start, directory);
+  if (built === undefined) return install(reaper, options);
+  if (!hasBuildStep(command)) {
+    // Install first, because a `prepare` script of the package may build the program.
+    if (command === undefined || whyBuild(target, built) !== null) await install(reaper, options);
+    return checkUnbuilt(target, built);
+  }
   const reason = whyBuild(target, built);
   if (reason === null)
     return void sayOnce(escaped(`start.install is skipped, because ${built} is newer than its sources`));

@@ -115,7 +115,7 @@ export async function judged(
 
 /** `init` has started the service before, so it is installed. */
 export function asStarted(file: unknown, sandbox: unknown): unknown {
-  const { install: _, ...start } = mapIn(file, ["start"]);
+  const { install: _install, built: _built, ...start } = mapIn(file, ["start"]);
   if (Object.keys(start).length === 0) return file;
   return { ...mapIn(file, []), start: { ...start, ...(sandbox !== undefined && { sandbox }) } };
 }

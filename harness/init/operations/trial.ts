@@ -109,7 +109,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
     beforeData: trial.check,
   };
   const sinceMs = Date.now();
-  const started = trial.isInstalled ? withStart(given, { install: undefined }) : given;
+  const started = trial.isInstalled ? withStart(given, { install: undefined, built: undefined }) : given;
   return firstLook(environmentTarget(started, candidates), environment, async (running, signal) => {
     const traffic = trafficTo(running.urls, signal, rateLimitOf(trial.files));
     const ready = isReadyKnown ? {} : await readyRequest(traffic, candidates[0].samples[0].path, readyPaths);

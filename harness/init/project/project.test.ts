@@ -297,7 +297,7 @@ test.each<[string, Files, object]>([
   [
     "files of SQL in the order of their numbers, and then the seed",
     { ...EXPRESS, "sql/10_b.sql": "", "sql/2_a.sql": "create table a ()", "sql/0_seed.sql": "", "sql/2_down.sql": "" },
-    { migrate: has("sql/2_a.sql sql/10_b.sql sql/0_seed.sql | psql") },
+    { migrate: has("sort -V; echo sql/0_seed.sql;") },
   ],
   [
     "a script that watches for changes",

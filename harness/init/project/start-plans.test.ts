@@ -140,7 +140,7 @@ test.each([
     "src/main/resources/application.properties": `spring.jpa.hibernate.ddl-auto=${mode}`,
     "src/main/resources/db/migrations/V1__orders.sql": "create table orders ();",
   });
-  expect(String(found?.steps["migrate"]).endsWith("V1__orders.sql")).toBe(isMigrated);
+  expect(String(found?.steps["migrate"]).includes("db/migrations/*.sql")).toBe(isMigrated);
 });
 
 test("a file of SQL that only removes is no migration, unless it is a numbered step", async () => {

@@ -85,7 +85,7 @@ function targetOf(given: Given, requests: Written): DescribedTarget {
     ...((given.isInstalled || given.shortReadyMs) && {
       start: {
         ...mapIn(place, ["start"]),
-        ...(given.isInstalled && { install: undefined }),
+        ...(given.isInstalled && { install: undefined, built: undefined }),
         ...(given.shortReadyMs && { readyMs: given.shortReadyMs }),
       },
     }),

@@ -139,7 +139,7 @@ test("the files of SQL replace a migration of Prisma whose engine cannot be down
   const failure = failedStep("install", 1, "request to /schema-engine.gz.sha256 failed");
   const [start] = await tries(failure, { ...built({}), ...prisma });
   expect(start?.["install"]).toMatch(/^export PRISMA_SCHEMA_ENGINE_BINARY=.*npx prisma generate/);
-  expect(start?.["migrate"]).toMatch(/1_init\/migration.sql \S+2_keys\/migration.sql \| psql/);
+  expect(start?.["migrate"]).toContain("ls prisma/migrations/*/migration.sql |");
 });
 
 test("a service that connects late gets the files of SQL only if it reads the address of the database", async () => {

@@ -56,7 +56,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     ...plain,
     steps: {
       ...inFolder(Object.entries({ install: risky === undefined && install, ...steps })),
-      ...(risky === undefined && { built }),
+      built,
       command: whole,
       ...(others.length > 0 && { beside: inFolder(others) }),
       files,

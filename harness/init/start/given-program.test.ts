@@ -23,6 +23,12 @@ test.each([
 test.each([
   ["exec java -Xmx1g -jar api/target/shop-*.jar", { "pom.xml": "spring-boot" }, { built: "api/target/shop-*.jar" }],
   ["node --enable-source-maps dist/main", node(NEST), { built: "dist/main.js" }],
+  [
+    "node dist/a.js",
+    node({ start: "node a.js", build: "tsc" }),
+    { install: expect.stringMatching(/&& npm run build$/) },
+  ],
+  ["node dist/b.js", node({ start: "node b.js" }), { built: "dist/b.js", note: expect.stringContaining("not build") }],
   ["npm start", node(NEST), { note: expect.stringContaining("compiles at each start") }],
   ["exec /bin/sh", { "go.mod": "module a", "a.go": "package main\nfunc main() {}" }, { install: undefined }],
 ])("--start '%s' does not build in each run", async (command, files, expected) => {

@@ -1,9 +1,12 @@
 /** What is left of the build that `init` has found, if `--start` names a built program. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
+import { hasBuildStep } from "../../environment/start/built-program.ts";
 import type { Project } from "../project/project.ts";
 import { scriptsRunBy } from "../project/stacks/package-scripts.ts";
+import { chained } from "../project/stacks/stack.ts";
 
 interface Build {
   readonly install: string | undefined;
@@ -15,6 +18,7 @@ const JAR = /-jar +["']?((?:[\w.-]+\/)*(?:target|build)\/[\w./*-]+\.[jw]ar)/;
 const SCRIPT = /\bnode (?:\S+ )*?((?:[\w.@-]+\/)*(?:dist|build|out)\/[\w./-]+)/;
 const BINARY = /^(?:\w+=\S* +)*(?:exec +)?([\w.-]*\/[\w./-]+)/;
 const GO_SERVER = /^go build (?:-\S+ )?-o \.idemproof\/server \S+( && |$)/;
+const BUILD = "npm run build";
 const COMPILES = /\b(nest start|ts-node|go run|spring-boot:run|bootRun)\b/;
 
 export function buildFor(command: string, install: string | undefined, { files, stack }: Project): Build {
@@ -27,22 +31,25 @@ export function buildFor(command: string, install: string | undefined, { files, 
       install,
       note: `\`${compiler}\` compiles at each start. Without --start, init builds once and starts the result`,
     };
-  if (install === undefined) return { install };
   const [, binary = ""] = BINARY.exec(command) ?? [];
-  if (
-    GO_SERVER.test(install) &&
-    !binary.includes(".idemproof") &&
-    orElse(() => readFileSync(binary).includes(0), false)
-  )
-    return {
-      install: install.replace(GO_SERVER, "") || undefined,
-      note: `a run does not build ${binary}: build it after each change, or write that command into start.install`,
-    };
+  const isOwnBinary = !binary.includes(".idemproof") && orElse(() => readFileSync(binary).includes(0), false);
+  if (isOwnBinary && install !== undefined && GO_SERVER.test(install)) {
+    const rest = install.replace(GO_SERVER, "") || undefined;
+    return { install: rest, ...(rest === undefined && { built: binary }), note: unbuiltNote(binary) };
+  }
   // Any further step, such as the download of a broker, has to run.
-  if (!install.endsWith(stack?.install ?? "")) return { install };
+  if (install?.endsWith(stack?.install ?? "") === false) return { install };
   const [, folder = "."] = /\bcd ([\w./@-]+)/.exec(command) ?? [];
   const built = programIn(command, folder) ?? programIn(scripts, files.directory);
-  return { install, ...(built !== undefined && { built }) };
+  if (built === undefined) return { install };
+  if (hasBuildStep(install)) return { install, built };
+  return scriptsRunBy(files, BUILD).length > 0
+    ? { install: chained(install, BUILD), built }
+    : { install, built, note: unbuiltNote(built) };
+}
+
+function unbuiltNote(program: string): string {
+  return `a run does not build ${program}: build it after each change, or write that command into start.install`;
 }
 
 function programIn(command: string, folder: string): string | undefined {

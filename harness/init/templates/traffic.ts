@@ -66,7 +66,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       "usage",
       "found only requests that read, expected one that writes, such as POST /orders: record one",
     );
-  const target = bareTarget(traffic.live ? withStart(alone, { install: undefined }) : alone);
+  const target = bareTarget(traffic.live ? withStart(alone, { install: undefined, built: undefined }) : alone);
   const learned = await firstLook(target, environment, async ({ urls, dependencies }, signal, progress) => {
     const sent = trafficTo(urls, signal, rateLimitOf(files));
     const own = options.recordedHost === undefined ? await servedRequests(sent, all, isKnown) : likely;

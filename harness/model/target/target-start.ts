@@ -43,7 +43,7 @@ export const start = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "The file that `install` builds, such as target/app.jar. A run skips `install` while this file is newer than the sources",
+      "The file that `install` builds, such as target/app.jar. A run skips `install` while this file is newer than the sources. Without a build step, an older file stops the run",
     ),
   migrate: z
     .union([command, migrate])
@@ -151,6 +151,12 @@ export const start = z.strictObject({
     .boolean()
     .optional()
     .describe("`false` for a service that fails with Toxiproxy. A run then injects no network faults"),
+  skipMigrations: z
+    .array(z.string().min(1))
+    .optional()
+    .describe(
+      "The paths or patterns of migrations that `migrate` omits on purpose. Any other omitted one stops the run",
+    ),
 });
 
 type Start = z.output<typeof start>;

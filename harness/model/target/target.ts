@@ -213,6 +213,8 @@ export interface Target {
   readonly texts?: () => readonly SourceText[];
   /** The snapshots of its journeys are written after this run. */
   readonly updatesSnapshots?: true;
+  /** The user accepts the routes of a suite that do not replay, with `--update-routes`. `init` never does. */
+  readonly acceptsUnreplayed?: boolean;
   /** Only for a service that was running already. */
   readonly remote?: Remote;
   /** The rows of `data`. `file` has the values of the first. */

@@ -1,9 +1,18 @@
 /** A migration from the project's files of SQL, for a project whose code does not run them. */
+
 import { basename, dirname, join } from "node:path";
 import { ranked } from "../../../detect/sample.ts";
 import { ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
+import {
+  byVersion,
+  hasOwnFolder,
+  isForward,
+  isInSeries,
+  onlyRemoves,
+} from "../../../environment/start/migration-files.ts";
 import { mountedSql } from "../processes.ts";
 import type { SqlKind } from "../stacks/stack.ts";
+import { listingOf } from "./sql-listing.ts";
 import { CREATED_TABLE, inOrderOfNeed } from "./sql-order.ts";
 
 export const SQL_CLIENTS = {
@@ -34,38 +43,38 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
 export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if (kind !== "postgres" && kind !== "mysql") return undefined;
   const hasOwn = files.paths.some((path) => path.endsWith(".sql") && /create table/i.test(files.text(path)));
-  const all = (hasOwn ? files.paths : schemaAbove(files, kind))
-    .filter((path) => /^[\w/.-]+\.sql$/.test(path) && !/down\.sql$|roll[_-]?back|drop|reset|(^|\/)quer/i.test(path))
-    .filter((path) => !onlyRemoves(path, files))
-    .sort(new Intl.Collator("en", { numeric: true }).compare);
+  const paths = (hasOwn ? files.paths : schemaAbove(files, kind)).filter((path) => /^[\w/.-]+\.sql$/.test(path));
+  const isApplied = (path: string): boolean =>
+    isInSeries(path)
+      ? isForward(path, files.text(path), paths)
+      : !/down\.sql$|roll[_-]?back|drop|reset|(^|\/)quer/i.test(path) && !onlyRemoves(path, files.text(path));
+  const all = paths.filter(isApplied).sort(byVersion);
   const creating = all.filter((path) => /create table/i.test(files.text(path)));
   // A project with migrations may also have a dump of their result.
   const [first] = ranked(creating, (path) => Number(!/migrat/.test(path)));
   if (first === undefined) return undefined;
   const isSeed = (path: string): boolean => /seed/i.test(path) && !creating.includes(path) && !/migrat/.test(path);
-  // Some tools give each migration a folder, with the same name of the file in each.
-  const hasFolders = /(^|\/)\d[^/]*\/[^/]+$/.test(first);
+  const hasFolders = hasOwnFolder(first);
   const placeOf = (path: string): string => (hasFolders ? dirname(dirname(path)) + basename(path) : dirname(path));
   const named = all.filter((path) => placeOf(path) === placeOf(first) && !isSeed(path));
   const schema = hasFolders ? named : inOrderOfNeed(named, files);
   const steps = [...schema, ...all.filter(isSeed)];
   const has = (pattern: RegExp): boolean => steps.some((path) => pattern.test(files.text(path)));
+  const listing = listingOf(schema, files.directory);
   const rules = [
-    has(new RegExp(DOWN)) ? `/${DOWN}/ { up = 0 } ` : "",
+    has(new RegExp(`${DOWN}|goose Up|migrate[: ][uU]p`)) ? `/${DOWN}/ { up = 0 } ` : "",
     has(new RegExp(WHOLE_DATABASE, "im")) ? `tolower($0) ~ /${WHOLE_DATABASE}/, /;/ { next } ` : "",
     has(new RegExp(OTHER_DATABASE, "im")) ? `tolower($0) ~ /${OTHER_DATABASE}/ { next } ` : "",
   ].join("");
   const reader = `awk 'FNR == 1 { up = 1; print ";" } ${rules}up'`;
-  // A pattern also takes the migrations that are added later.
-  const pattern = `${dirname(first)}/*${first.endsWith(".up.sql") ? ".up" : ""}.sql`;
-  const isSorted = !hasFolders && schema.length > 1 && [...schema].sort().join() === schema.join();
-  const matched = files.paths.filter(
-    (path) => dirname(path) === dirname(first) && path.endsWith(pattern.replace(/.*\*/, "")),
-  );
-  const paths = isSorted && matched.length === schema.length ? [pattern, ...all.filter(isSeed)] : steps;
+  if (listing !== undefined) {
+    const seeds = all.filter(isSeed).map((path) => `echo ${path}; `);
+    const names = seeds.length === 0 ? listing : `{ ${listing}; ${seeds.join("")}}`;
+    return `${names} | tr '\\n' '\\0' | xargs -0 ${reader} | ${SQL_CLIENTS[kind]}`;
+  }
   return steps.length === 1 && rules === ""
     ? `${SQL_CLIENTS[kind]} < ${first}`
-    : `${reader} ${paths.join(" ")} | ${SQL_CLIENTS[kind]}`;
+    : `${reader} ${steps.join(" ")} | ${SQL_CLIENTS[kind]}`;
 }
 
 /** For a project whose README tells its reader to create the tables by hand. */
@@ -73,14 +82,6 @@ export function readmeSqlCommand(files: ProjectFiles, kind: SqlKind | null): str
   const page = files.paths.find((path) => /^readme\.md$/i.test(path) && /^ *CREATE TABLE /m.test(files.text(path)));
   if (page === undefined || (kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
   return `awk '/^ *CREATE (TABLE|TYPE|EXTENSION|(UNIQUE )?INDEX) /, /;/' ${page} | ${SQL_CLIENTS[kind]}`;
-}
-
-/** A numbered migration may remove a table for good, so it stays. */
-function onlyRemoves(path: string, files: ProjectFiles): boolean {
-  const text = files.text(path).replaceAll(/--.*|\/\*[\s\S]*?\*\//g, "");
-  const removes = /\b(drop\s+(table|schema)|truncate|delete\s+from)\b/i.test(text);
-  const isNumbered = /\d[^/]*$|(^|\/)\d[^/]*\/[^/]+$/.test(path);
-  return removes && !isNumbered && !/\b(create|insert|replace|update|copy|add|rename)\b/i.test(text);
 }
 
 /** Sample data for tables that the service or its own tool creates. `migration`: it may load that file already. */

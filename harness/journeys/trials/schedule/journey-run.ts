@@ -120,13 +120,7 @@ export class JourneyRun {
     for (const { route } of keyed)
       if (playing.every((one) => one.route !== route))
         this.omitted.add(`${route} has a key, but wrote nothing that the run watches, so it got no trial`);
-    this.lostRoutes = lostRoutesOf(
-      this.file,
-      all,
-      playing,
-      this.tools.stage.target.updatesSnapshots,
-      this.gaps?.unreplayed,
-    );
+    this.lostRoutes = lostRoutesOf(this.file, all, playing, this.tools.stage.target, this.gaps?.unreplayed);
   }
 
   get #contract(): Contract | undefined {

@@ -4,22 +4,23 @@ import { suggestion } from "../../../core/nearest-name.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { plainRoute } from "../../../model/target/journeys.ts";
+import type { Target } from "../../../model/target/target.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 
 /**
  * Lists the expected routes that are missing from `playing`, the requests that get trials or that an option excludes.
- * The snapshot is ignored if this run rewrites it (`isUpdated`).
+ * The snapshot is ignored if this run rewrites it.
  */
 export function lostRoutesOf(
   { saved = {}, routes = {}, notReplayed = [] }: JourneyFile,
   all: readonly JourneyRequest[],
   playing: readonly JourneyRequest[],
-  isUpdated = false,
+  { updatesSnapshots, acceptsUnreplayed }: Pick<Target, "updatesSnapshots" | "acceptsUnreplayed">,
   unreplayed: readonly RouteGap[] = [],
 ): readonly RouteGap[] {
   const answered = Object.keys(routes).map(plainRoute);
   const promised = Object.keys(routes).filter((route) => routes[route] === "once");
-  const listed = isUpdated ? [] : Object.keys(saved).filter((route) => !answered.includes(plainRoute(route)));
+  const listed = updatesSnapshots ? [] : Object.keys(saved).filter((route) => !answered.includes(plainRoute(route)));
   const lost = [...promised, ...listed].flatMap((route) => {
     const isOfRoute = (one: JourneyRequest) => [one.route, one.formerRoute].map(plainRoute).includes(plainRoute(route));
     const [sent, isPromised] = [all.find(isOfRoute), promised.includes(route)];
@@ -42,7 +43,7 @@ export function lostRoutesOf(
   const leftOut = Object.keys(routes).filter((route) => routes[route] === "untested");
   const known = [...notReplayed, ...leftOut, ...lost.map(({ route }) => route)].map(plainRoute);
   const added = unreplayed
-    .filter(({ route }) => !isUpdated && !known.includes(plainRoute(route)))
+    .filter(({ route }) => !acceptsUnreplayed && !known.includes(plainRoute(route)))
     .map(({ route, reason }) => ({
       route,
       reason: `a request of the suite was not replayed: ${reason}. To accept that, run with --update-routes`,

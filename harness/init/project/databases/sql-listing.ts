@@ -1,0 +1,23 @@
+/** A shell command that lists numbered migrations in their order, including those that are added later. */
+import { spawnSync } from "node:child_process";
+import { basename, dirname } from "node:path";
+import { hasOwnFolder, UNDO_NAME, versionOf } from "../../../environment/start/migration-files.ts";
+
+/** Undefined: no pattern gives today's `migrations` in their order. Their paths must need no quotes. */
+export function listingOf(migrations: readonly string[], directory: string): string | undefined {
+  const [first] = migrations;
+  if (first === undefined || (migrations.length === 1 && versionOf(first) === undefined)) return undefined;
+  const pattern = hasOwnFolder(first) ? `${dirname(dirname(first))}/*/${basename(first)}` : `${dirname(first)}/*.sql`;
+  const forward = `ls ${pattern.replace(/^\.\//, "")} | grep -Eiv '${UNDO_NAME}'`;
+  const others = linesOf(forward, directory).filter((path) => /^[\w/.-]+$/.test(path) && !migrations.includes(path));
+  const chosen = others.length === 0 ? forward : `${forward} | grep -Fxv -e ${others.join(" -e ")}`;
+  // Flyway applies V1__a before V1_1__b. For `sort -V`, a tilde comes before all other characters.
+  const order = /^V[\d._]+__/.test(basename(first)) ? "sed 's/__/~/' | sort -V | sed 's/~/__/'" : "sort -V";
+  const listing = `${chosen} | ${order}`;
+  const listed = linesOf(listing, directory).filter((path) => migrations.includes(path));
+  return listed.join() === migrations.join() ? listing : undefined;
+}
+
+function linesOf(command: string, cwd: string): readonly string[] {
+  return (spawnSync("sh", ["-c", command], { cwd, encoding: "utf8" }).stdout ?? "").split("\n");
+}
