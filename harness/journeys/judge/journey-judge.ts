@@ -21,6 +21,7 @@ import { extended } from "../../judge/extended.ts";
 import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { hasRoutes } from "../../model/run/route-group.ts";
+import { identityQuestions } from "./identity-questions.ts";
 import { keyLifeQuestions } from "./key-life-questions.ts";
 import { providerQuestions } from "./provider-doubts.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
@@ -49,7 +50,7 @@ const journeyJudge: JourneyJudge = {
   repeatQuestions: routeQuestions,
   callQuestions: (group) => [...callQuestions(group), ...providerQuestions(group)],
   recoveryQuestions,
-  keyLifeQuestions,
+  keyLifeQuestions: (groups) => [...keyLifeQuestions(groups), ...identityQuestions(groups)],
   places: routePlaces,
 };
 

@@ -1,6 +1,7 @@
 /** Detects two different operations that the service or its provider mistakes for one. */
 import { hasNewKey, keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
 import type { ReadResponse } from "../../model/run/route-facts.ts";
+import { formIn } from "../../model/run/route-identity.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
 import { varyingIn } from "./differences.ts";
@@ -13,6 +14,7 @@ import { roleOf } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
 export function mixedOperationsIn(comparison: Comparison): Finding | null {
+  if (formIn(comparison.trial)) return lostOperation(comparison);
   return (
     mismatchedCall(comparison) ??
     replayOfOtherRequest(comparison) ??
@@ -21,6 +23,18 @@ export function mixedOperationsIn(comparison: Comparison): Finding | null {
     bookedWithoutCall(comparison) ??
     resultOfOtherOperation(comparison)
   );
+}
+
+/** Detects a different request without a key that does not run. Its planner has ruled out a business reason for that. */
+function lostOperation(comparison: Comparison): Finding | null {
+  const { reading, status } = comparison.trial.end.responses.at(-1) ?? {};
+  const facts = { work: "lacking", expected: "a second execution" } as const;
+  if (reading !== "success" && formIn(comparison.trial) === "withoutKey") {
+    const actual = `a different request without a key gets ${status}, as if it had a used key`;
+    return { ...facts, kind: "valid-request-refused", told: "refusal-after-failure", actual };
+  }
+  const actual = "a different request without a key gets a success, and is not executed";
+  return replayOfOtherRequest(comparison) && { ...facts, kind: "missing-effect", told: "success", actual };
 }
 
 /**

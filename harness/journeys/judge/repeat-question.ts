@@ -30,7 +30,8 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   );
   const isCallOrBalance = (one: StateDifference) =>
     one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
-  const isSentTwiceInUse = (one: StateDifference) => facts.isScheduled || (facts.hasFormToken && isExtraRow(one));
+  const isSentTwiceInUse = (one: StateDifference) =>
+    facts.isScheduled || facts.unusedKey || (facts.hasFormToken && isExtraRow(one));
   const worst =
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
@@ -55,7 +56,8 @@ export function routeQuestions(group: RouteGroup): readonly Question[] {
   const quantity = hasAmount ? shownAmountIn(group, again) : undefined;
   const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
   const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
-  const message = `${repeat} ${facts.route} runs again: ${differenceInWords(again)}${amount}${code}`;
+  const key = facts.unusedKey ? ` with the same ${facts.unusedKey}` : "";
+  const message = `${repeat} ${facts.route}${key} runs again: ${differenceInWords(again)}${amount}${code}`;
   const column = again.side === "other" && siteOfDifference(again);
   return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
 }

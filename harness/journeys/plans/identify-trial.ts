@@ -7,6 +7,7 @@ import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
+import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT, raceWith, type TrialIdentity } from "../../model/run/trial-identity.ts";
 import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
@@ -26,6 +27,9 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const sent = steps.flatMap(membersIn);
   const routeOf = (member: string): string => (facts.requests?.[member] ?? olderMemberFacts(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
+  const form = formIn({ sent });
+  if (form && kind === "repeat") return { family: "late-repeat", name: `a repeat ${FORMS[form]}` };
+  if (form) return { family: "other-request", name: `a second request ${FORMS[form]}` };
   if (hasNewKey({ kind, sent }) && new Set(sent).size < sent.length)
     return { family: "late-repeat", name: "a repeat after a request with another key" };
   if (kind === "variation") return ofKeyUse(keyUseIn({ facts }, { kind, sent }), sent.at(-1) ?? "", facts.route);

@@ -3,7 +3,7 @@
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
-import type { Responded } from "../../model/target/operation.ts";
+import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
@@ -12,7 +12,7 @@ import { amountFieldsOf } from "./amount-fields.ts";
 import { idFieldsOf } from "./id-fields.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
-import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
+import { formerIdWords, type IsIdWord, idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
 
 /** Replaces a response that was not recorded. Replays are then classified against a plain 200. */
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
@@ -32,6 +32,8 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
+  /** Signs a changed copy of the request. Absent if it has no signature, or if the secret is unknown. */
+  readonly sign?: (copy: HttpRequest) => HttpRequest;
 }
 
 export function requestsOf(
@@ -44,36 +46,52 @@ export function requestsOf(
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return exchanges.map((one, index) => {
-    const route = one.inSuite?.route ?? routeOf(one.request, idWordsOf(one, exchanges.slice(0, index)), one.pathTokens);
+    const isIdWord = idWordsOf(one, exchanges.slice(0, index));
+    const isItem = itemWordsOf(one, exchanges);
+    const nameBy = (isId: IsIdWord): string => one.inSuite?.route ?? routeOf(one.request, isId, one.pathTokens);
+    const [route, withItem] = [nameBy((...word) => isIdWord(...word) || isItem(...word)), nameBy(isIdWord)];
+    const wasId = route === withItem ? formerIdWords(one.settled) : isIdWord;
     const formerRoute =
-      one.inSuite?.formerRoute ?? withoutEnvironment(routeOf(one.request, formerIdWords(one.settled)));
+      one.inSuite?.formerRoute ?? withoutEnvironment(route === withItem ? routeOf(one.request, wasId) : withItem);
     const next = exchanges[index + 1];
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
     const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
     const evidence = onceEvidenceOf(one, route, contract);
-    const onceBy = answer === "allowed" ? undefined : (evidence.onceBy ?? (answer === "once" ? "owner" : undefined));
     const all = target.changes(one.before, one.settled);
     const changes = all.filter((change) => !target.isEqual([change], []));
     const writes = changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`);
     const response = one.outcome?.kind === "responded" ? one.outcome : NO_RESPONSE;
-    const hasKey = onceBy === "header" || onceBy === "field";
-    const isSteady = (field: string): boolean => !journey.volatile?.includes(field);
-    return {
-      ...one,
-      ...evidence,
-      name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
-      route,
-      formerRoute,
-      formerName: one.inSuite?.formerRoute ?? routeOf(one.request, formerIdWords(one.settled), one.pathTokens),
-      answer,
-      onceBy,
-      response,
-      amountFields: hasKey ? amountFieldsOf(one.request, response, changes).filter(isSteady) : [],
-      idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
-      after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,
-      changes,
-      shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),
-    };
+    return withEvidence(
+      {
+        ...one,
+        ...evidence,
+        name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
+        route,
+        formerRoute,
+        formerName: one.inSuite?.formerRoute ?? routeOf(one.request, wasId, one.pathTokens),
+        answer,
+        response,
+        after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,
+        changes,
+        shape: JSON.stringify([withItem, response.status, one.way, [...new Set(writes)].sort()]),
+      },
+      journey,
+    );
   });
+}
+
+/** Completes a request whose key or promise has just become known. The owner's answer overrides that promise. */
+export function withEvidence(one: JourneyRequest, { volatile = [] }: JourneyFile): JourneyRequest {
+  const { answer, request, response, changes } = one;
+  const onceBy = answer === "allowed" ? undefined : (one.onceBy ?? (answer === "once" ? "owner" : undefined));
+  const hasKey = onceBy === "header" || onceBy === "field";
+  const isSteady = (field: string): boolean => !volatile.includes(field);
+  return {
+    ...one,
+    onceBy,
+    amountFields: hasKey ? amountFieldsOf(request, response, changes).filter(isSteady) : [],
+    idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
+    shape: `${one.shape} ${onceBy}`,
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * Decides whether a request is meant to be idempotent, from the contract or from the names of its route,
- * headers, and fields. The route is tested either way, and `routes` in the target file corrects a wrong guess.
+ * Reads the promise that a request states: a key of the contract, a name such as `Idempotency-Key`, or the form of an
+ * event. The promise holds even if the service ignores it. identity/ finds keys with other names by experiment.
  */
 
 import { fieldIn } from "../../core/field.ts";
@@ -9,13 +9,10 @@ import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
 import { holds } from "../play/state/checkpoint.ts";
-import { RANDOM_ID } from "../play/state/row-cells.ts";
 import { bodyTextOf, fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const KEY = /idempoten|dedup|repeatability.request/;
-const KEY_FIELD = /(^|_)(request|operation|op|mutation|message|submission|command|client_[a-z]+)_(id|key|token|uuid)$/;
-const OBJECT_FIELD = /(^|_)(message|submission|local|temp|client(_(?!request|mutation|op)[a-z]+)?)_(id|uuid)$/;
 const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery$/;
 const SIGNATURE = /signature|hmac|-sig$/;
 /** Matches webhook routes. On other routes, a signature field may belong to a signed link or a login. */
@@ -25,7 +22,7 @@ const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|
 export interface OnceEvidence {
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
-  /** The key is in a field such as `message_id`, which may also be the id of an object. */
+  /** The measured key may also be the id of an object, as `message_id` is. */
   readonly mayNameObject?: boolean;
   /** Whether the request has a signature, so that the service would reject a modified copy. */
   readonly isSigned: boolean;
@@ -46,17 +43,16 @@ export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: C
   const guessed = guessedEvidence(exchanged, route);
   const key = contract && keyAt(exchanged.request, contract.key);
   if (contract === undefined || key === undefined) return guessed;
-  if (key === guessed.key) return { ...guessed, mayNameObject: false };
+  if (key === guessed.key) return guessed;
   return {
     ...guessed,
     key,
     onceBy: "header" in contract.key.placement ? "header" : "field",
     isScheduled: false,
-    mayNameObject: false,
   };
 }
 
-function guessedEvidence({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
+function guessedEvidence({ request, outcome, before }: Exchanged, route: string): OnceEvidence {
   const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
   const header = (name: RegExp) =>
     Object.entries(request.headers)
@@ -65,7 +61,6 @@ function guessedEvidence({ request, outcome, before, settled }: Exchanged, route
   // A value that was stored before the request is the id of an existing object, and not an idempotency key.
   const field = (name: RegExp) =>
     fields.find(([one, value]) => name.test(one) && value && !holds(before, JSON.stringify(value)))?.[1];
-  const ifStored = (value: string | undefined) => (value && holds(settled, value) ? value : undefined);
   const isSigned =
     header(SIGNATURE) !== undefined ||
     (SIGNED_ROUTE.test(route) && fields.some(([name]) => /^(sign|signature|hmac)$/.test(name)));
@@ -81,12 +76,7 @@ function guessedEvidence({ request, outcome, before, settled }: Exchanged, route
     !header(/^cookie$/) &&
     fields.some(([name]) => /id$|reference/.test(name));
   const inHeader = header(KEY);
-  const ofClient = ifStored(field(/^(client|local|temp)_(id|key|uuid)$/)?.match(RANDOM_ID)?.[0]);
-  const inField =
-    fields.find(([name, value]) => KEY.test(name) && value)?.[1] ??
-    field(KEY_FIELD) ??
-    ofClient ??
-    ifStored(header(/request-(id|key)$/));
+  const inField = fields.find(([name, value]) => KEY.test(name) && value)?.[1];
   const isEvent = isSigned || event !== undefined || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
   const isScheduled =
@@ -94,7 +84,5 @@ function guessedEvidence({ request, outcome, before, settled }: Exchanged, route
     !route.includes(":id") &&
     SCHEDULED.test(snakeCased(route)) &&
     (fields.length === 0 || /run|cron|internal/.test(route));
-  const names = fields.flatMap(([name, value]) => (inField && value.includes(inField) ? name : []));
-  const mayNameObject = names.some((name) => OBJECT_FIELD.test(name)) && !names.some((name) => KEY.test(name));
-  return { onceBy, key: inHeader ?? event ?? inField, mayNameObject, isSigned, isScheduled };
+  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
 }

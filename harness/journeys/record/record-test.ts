@@ -73,6 +73,8 @@ export interface Exchanged {
   readonly ofJobs?: readonly string[];
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
   readonly inSuite?: { readonly route: string; readonly formerRoute: string; readonly sequence: number };
+  /** For a request of a suite that ran alone: the credentials of the other users that its test may have. */
+  readonly nearUsers?: readonly (readonly (readonly [name: string, value: string])[])[];
 }
 
 export interface RecordedTest {

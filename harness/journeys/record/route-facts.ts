@@ -9,10 +9,11 @@ import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
-import { tablesIn } from "../play/state/checkpoint.ts";
+import { holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cachesIn } from "./cache-experiment.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { Writer } from "./find-writers.ts";
+import { clientIdsOf, suggestsKey } from "./identity/client-ids.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { rateLimitersIn } from "./rate-limiters.ts";
 import { requestRecordsIn } from "./request-records.ts";
@@ -54,6 +55,9 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
       return mock && !mock.preset && !declaredKeyOf(mock) ? [[place, { atMostOnce: mock.atMostOnce }] as const] : [];
     });
   const isUnread = (place: string) => readTables.size > 0 && !isPattern(place) && !readTables.has(baseNameOf(place));
+  const unusedKey = request.onceBy
+    ? undefined
+    : clientIdsOf(request).find((id) => suggestsKey(id) && !holds(request.before, JSON.stringify(id.value)))?.name;
   return {
     journey,
     route: name,
@@ -68,6 +72,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...(hasFormToken(request) && { hasFormToken: true as const }),
     ...(request.onceBy === "field" && !request.mayNameObject && { isPlainKey: true as const }),
     ...(file?.volatile && { volatile: file.volatile }),
+    ...(unusedKey && { unusedKey }),
+    mayRace: mayRace(request),
     ...(answer && { answer }),
     ...(isScheduled && { isScheduled }),
     ...(isPage(request) && { isPage: true as const }),
@@ -85,6 +91,12 @@ function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
 
 export function isPage({ request, response }: JourneyRequest): boolean {
   return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
+}
+
+/** Only observed statements can show that a request reads nothing. An insert may also hide a condition. */
+function mayRace({ way, reads, changes }: JourneyRequest): boolean {
+  const onlyInserts = /insert/i.test(way) && !/select|update|delete/i.test(way);
+  return !onlyInserts || reads.length > 0 || changes.some(({ kind }) => kind !== "insert");
 }
 
 function hasFormToken({ request }: JourneyRequest): boolean {

@@ -1,6 +1,6 @@
 /** Names the route of a recorded request, in the same way in each run. */
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
+import { type Checkpoint, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 
@@ -12,6 +12,7 @@ const GRAPHQL_FIELD = /^\s*(?:mutation|query)?[^{]*\{\s*(?:\w+\s*:\s*)?(\w+)/;
 export type IsIdWord = (word: string, before: string) => boolean;
 
 type Exchange = Pick<Exchanged, "before" | "settled">;
+type Item = Exchange & Pick<Exchanged, "request" | "way">;
 
 /**
  * Decides whether a path segment that equals a primary key is an id, since a fixed segment such as `billing` can equal
@@ -31,6 +32,29 @@ export function idWordsOf(exchange: Exchange, earlier: readonly Exchange[]): IsI
       const [was, is] = [exchange.before, exchange.settled].map((state) => JSON.stringify(rowsIn(state)?.get(word)));
       return namesTable(before, place) || was !== is || earlier.some(hasMade);
     });
+}
+
+/**
+ * Finds the words that select one of several rows, such as `mug` in `PUT /cart/items/mug`. The request stores such a
+ * word in a row that it changes. The word is also a primary key, or other requests run the same statements with
+ * another word. A POST is left out, because its last word often names an action that it stores, such as `deposit`.
+ */
+export function itemWordsOf(exchange: Item, all: readonly Item[]): IsIdWord {
+  const { request, before, settled, way } = exchange;
+  const segmentsOf = ({ path }: HttpRequest): readonly string[] => path.replace(/\?.*/s, "").split("/");
+  const own = segmentsOf(request);
+  return (word) => {
+    if (["POST", "GET"].includes(request.method)) return false;
+    const namesRow = changedRows(before, settled).some((row) =>
+      Object.values(row.before ?? row.after ?? {}).includes(word),
+    );
+    const hasOtherWord = (other: Item): boolean => {
+      const theirs = segmentsOf(other.request);
+      const isAlike = other.way === way && other.request.method === request.method && theirs.length === own.length;
+      return isAlike && own.every((segment, at) => (segment === word) !== (segment === theirs[at]));
+    };
+    return namesRow && (formerIdWords(before)(word, "") || all.some(hasOtherWord));
+  };
 }
 
 /** The rule of earlier releases: every path segment that equals a primary key is an id. */

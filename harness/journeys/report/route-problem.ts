@@ -9,6 +9,7 @@ import { hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import { isMail } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
@@ -52,6 +53,8 @@ export function problemOf(outcome: Outcome): string {
     return "the request took effect and used up a limit, so its retry was refused";
   if (name === JOB_AFTER_ITS_END.name && worst)
     return `its finished job ran again a minute later (${figuresOf(outcome, worst)})`;
+  if (trial.kind === "variation" && formIn(trial) && !worst)
+    return `a different request without a key ${kind === "missing-effect" ? "got a success, but nothing was done" : "was refused as a repeat"}`;
   if (kind === "not-refused" && hasNewKey(trial))
     return "a request with a new key got the response of an earlier one, and nothing was done";
   if (kind === "valid-request-refused" && hasNewKey(trial))
@@ -211,6 +214,8 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
   }
   if (end.hasExpired) return `when ${end.isInJob ? "its job" : "it"} pauses until a lease expires`;
   if (isRefusedAtLimit(trial)) return "at a limit";
+  const form = formIn(trial);
+  if (form) return `after a ${kind === "repeat" ? "repeat" : "second request"} ${FORMS[form]}`;
   if (kind === "repeat") return plan?.start ? "after a late repeat" : "after a repeat";
   if (keyUse?.by === "payload") return `when the key comes with another ${keyUse.field}`;
   if (kind === "variation") return `when another ${keyUse?.by === "user" ? "user" : "request"} sends the key`;

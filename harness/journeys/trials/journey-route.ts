@@ -3,6 +3,7 @@ import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RouteRun } from "../play/route-run.ts";
+import { isSealed } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import type { Extent } from "./own-trials.ts";
 
@@ -11,6 +12,8 @@ export interface JourneyRoute {
   readonly run: RouteRun;
   /** All requests of the same recording, in order. */
   readonly all: readonly JourneyRequest[];
+  /** Like `all`, but for a suite also the requests of its other tests. */
+  readonly recorded?: readonly JourneyRequest[];
   /**
    * Whether the service refused every initial attempt to resend the recorded request,
    * for example because a link has expired.
@@ -56,5 +59,5 @@ export function isShared({ contract }: JourneyRoute, dimension: "caller" | "endp
 
 /** Whether the client chooses the idempotency key, and no signature prevents changes to the request. */
 export function hasOwnKey({ request }: JourneyRoute): boolean {
-  return request.key !== undefined && !request.isSigned && (request.onceBy === "header" || request.onceBy === "field");
+  return request.key !== undefined && !isSealed(request) && (request.onceBy === "header" || request.onceBy === "field");
 }

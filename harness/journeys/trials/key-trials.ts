@@ -1,6 +1,13 @@
 /** Trials for requests that must take effect only once: late retries, and reuse of the idempotency key by other requests. */
 
+import { formIn } from "../../model/run/route-identity.ts";
+import { type CellGap } from "../../model/run/scorecard.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
+import { holds } from "../play/state/checkpoint.ts";
+import { clientIdsOf, isNamedAsId, isRandom } from "../record/identity/client-ids.ts";
+import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
+import { differentOperationPlans } from "./identity/different-operations.ts";
+import { otherFormPlans } from "./identity/other-forms.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
@@ -9,7 +16,6 @@ import { sharesRow } from "./pair-trials.ts";
 
 /** Limits the later requests after which a retry is sent, because a large test suite has hundreds. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
-const NO_OWN_KEY = "the client chooses no key";
 
 /** Retries the request after its background jobs, after later requests, and at the end of the recorded test. */
 export const tryLateRepeats: Phase = async (route, { isQuick }) => {
@@ -21,6 +27,8 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
     .filter((one) => !isQuick || sharesRow(request, one))
     .slice(0, LATE_REPEATS_MAX[isQuick ? "quick" : "whole"]);
   for (const { name, after } of new Set([request, ...near, ...later.slice(-1)])) {
+    // An id that names an object is free again once the test has deleted that object.
+    if (request.mayNameObject && holds(request.after, request.key ?? "") && !holds(after, request.key ?? "")) continue;
     const story = `after ${name}`;
     run.plays.checkpoints.set(story, after);
     const words = `${request.name} again, ${name === request.name ? "when its work had ended" : `later than ${name}`}`;
@@ -30,7 +38,7 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
 
 export const tryOtherPayloads: Phase = async (route) => {
   const { run, contract } = route;
-  if (!hasOwnKey(route)) return run.noteGap("payload", "impossible", NO_OWN_KEY);
+  if (!hasOwnKey(route)) return run.noteGap("payload", ...whyNoKey(route));
   const plans = await payloadPlans(route);
   await tryAll(run, plans);
   const untried = await untriedFields(route, plans);
@@ -50,7 +58,7 @@ export const tryUsedKeys: Phase = async (route) => {
 
 export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   const { run } = route;
-  if (!hasOwnKey(route)) return run.noteGap("user", "impossible", NO_OWN_KEY);
+  if (!hasOwnKey(route)) return run.noteGap("user", ...whyNoKey(route));
   const plans = isShared(route, "caller") ? "the contract lets users share their keys" : await otherUserPlans(route);
   if (typeof plans === "string") run.noteGap("user", "limit", plans);
   else await tryAll(run, plans);
@@ -59,6 +67,7 @@ export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
 
 /** Recreates the request variants and checkpoints of the key-reuse trials, until every request named in `members` exists. */
 export async function prepareKeyTrials(route: JourneyRoute, members: readonly string[]): Promise<void> {
+  if (formIn({ sent: members })) for (const plan of [otherFormPlans, differentOperationPlans]) await plan(route);
   const planners = [
     usedKeyPlans,
     otherUserPlans,
@@ -68,6 +77,19 @@ export async function prepareKeyTrials(route: JourneyRoute, members: readonly st
   ];
   for (const plan of hasOwnKey(route) ? planners : [])
     if (!members.every((member) => route.run.plays.requests.has(member))) await plan(route);
+}
+
+/** Explains an empty column that needs a key. "Cannot occur" needs evidence that the request has none. */
+function whyNoKey({ request, run }: JourneyRoute): readonly [CellGap["kind"], string] {
+  if (request.onceBy === "event") return ["impossible", "an event keeps its payload and its sender"];
+  if (isSealed(request)) return ["partial", NO_SIGNER];
+  if (run.facts.repeat?.effect === "runs-again") return ["impossible", "each request is a new operation"];
+  const id = clientIdsOf(request).find((one) => one.place === "field" && (isNamedAsId(one) || isRandom(one)));
+  if (id === undefined || request.request.method !== "POST") return ["impossible", "the client chooses no key"];
+  return [
+    "partial",
+    `no experiment showed that ${id.name} is a key. If it is one, let the test leave room for a second operation`,
+  ];
 }
 
 function namesObject({ request: { route, request, key = "" } }: JourneyRoute): boolean {

@@ -11,12 +11,13 @@ import {
 import type { FixedRequest } from "../play/play.ts";
 import { changedRows, holds } from "../play/state/checkpoint.ts";
 import { fieldsOf } from "../record/exact-request.ts";
+import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
 import { type Extent, handlerOf, tryAll, tryHolds } from "./own-trials.ts";
-import { siblingsOf } from "./requests/siblings.ts";
+import { nameOneRow } from "./requests/named-rows.ts";
+import { aimedRivalsOf, ownRivalsOf } from "./requests/rivals.ts";
 import { isRefusedForSession } from "./requests/used-sessions.ts";
-import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 
 /**
  * Limits the race partners of a route for each selection method,
@@ -25,6 +26,8 @@ import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 const PARTNERS_MAX = { quick: 3, whole: 8 };
 /** The minimum length of a value that counts as an id. A shorter one could appear in the stores by chance. */
 const ID_CHARACTERS_MIN = 12;
+
+const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
 
 const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
 
@@ -36,13 +39,14 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request))
     return route.run.noteGap("races", "limit", "another request of this route differs from its recording");
-  if (request.inSuite && route.all.length === 1)
-    route.run.noteGap(
-      "races",
-      "partial",
-      "this request of a suite ran alone. A smoke test also races it with other routes",
-    );
-  else route.run.noteGap("races", "impossible", "no other request of the test can race with it");
+  // The report turns this mark into "not tested" if the route may race, and no other route has raced with it either.
+  route.run.noteGap(
+    "races",
+    "impossible",
+    route.run.facts.mayRace ? NO_RIVAL : "it reads nothing, and only inserts rows",
+  );
+  if (isSealed(request))
+    route.run.noteGap("races", "partial", `it did not race a second one of its kind: ${NO_SIGNER}`);
   const later = laterThan(route).filter(
     (one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one),
   );
@@ -54,18 +58,8 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     else if ((await tryRace(route, other, extent)) && request.onceBy === "event") await tryLateEvent(route, other);
   }
   // Pick race partners from the whole recording, including the routes that `--route` and `--shard` exclude.
-  const writers = route.all.filter(
-    (one, at, all) => one.changes.length > 0 && all.findIndex(({ shape }) => shape === one.shape) === at,
-  );
-  const aimed = writers
-    .filter((other) => other.route !== request.route && isTested(other))
-    .flatMap((other) => aimedAt(request, other) ?? []);
-  for (const other of aimed.slice(0, most)) await tryRace(route, other, extent);
-  const sibling = (await siblingsOf(route))?.(1);
-  if (sibling === request) return;
-  // One user may get a seat or a coupon only once, while two users race for the last one.
-  const ofOtherUser = request.onceBy === undefined ? asOtherUsers(request, route.all).slice(-1) : [];
-  for (const twin of [sibling ?? [], ofOtherUser].flat()) await tryRace(route, twin, extent, true);
+  for (const other of aimedRivalsOf(route, isTested).slice(0, most)) await tryRace(route, other, extent);
+  for (const rival of await ownRivalsOf(route)) await tryRace(route, rival, extent, true);
 };
 
 export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
@@ -157,7 +151,7 @@ function conflictScore(one: JourneyRequest, other: JourneyRequest): number {
     writer.changes.some(({ place }) => reader.reads.includes(baseNameOf(place)));
   const readEachOther = isRead(one, other) && isRead(other, one);
   const areEvents = one.onceBy === "event" && other.onceBy === "event";
-  return readEachOther || areEvents ? 1 : 0;
+  return readEachOther || areEvents || nameOneRow(one, other) ? 1 : 0;
 }
 
 function rowsOf(request: JourneyRequest): ReadonlySet<string> {

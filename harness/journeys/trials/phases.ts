@@ -18,6 +18,9 @@
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
 import { tryFinishedJob } from "./finished-job.ts";
+import { tryDifferentOperations } from "./identity/different-operations.ts";
+import { tryOtherForms } from "./identity/other-forms.ts";
+import { measureIdentity } from "./identity/route-identity.ts";
 import { noteRepeatLines } from "./journey-lines.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
@@ -125,6 +128,31 @@ const DUPLICATES: readonly ListedPhase[] = [
     situation: "retry",
     play: trySecondOperation,
     scenarios: ["same-key-other-route", "same-key-other-resource"],
+    isBasic: true,
+  },
+  // The next three add facts to the route, and the history has only the facts of the first environment.
+  {
+    title: "the identity",
+    situation: "payload",
+    play: measureIdentity,
+    scenarios: ["each-field-changed"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  {
+    title: "different operations",
+    situation: "payload",
+    play: tryDifferentOperations,
+    scenarios: ["missing-key"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  {
+    title: "repeats in another form",
+    situation: "retry",
+    play: tryOtherForms,
+    scenarios: ["equal-spellings"],
+    needsFirstEnvironment: true,
     isBasic: true,
   },
   { title: "finished jobs", situation: "retry", play: tryFinishedJob, scenarios: ["work-paused"] },

@@ -7,6 +7,7 @@ import { leavesIn } from "../../detect/sample.ts";
 import { isState } from "../../journeys/judge/roles/names.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type Checkpoint, holds } from "../../journeys/play/state/checkpoint.ts";
+import { withMeasuredKeys } from "../../journeys/record/identity/measured-keys.ts";
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
 import { unreadBodies } from "../../journeys/record/request-content.ts";
@@ -16,7 +17,7 @@ import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import { scriptOf } from "../../recordings/users/script-writer.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
-import { evidenceOf } from "./step-evidence.ts";
+import { evidenceOf, toolsOf } from "./step-evidence.ts";
 
 /** Each counter jumps by another multiple of this, so that an id shows which table it is from. */
 const SKIPPED_IDS = 1_000n;
@@ -41,10 +42,12 @@ export async function recordTwice(
   [name, file]: readonly [string, JourneyFile],
 ): Promise<RecordedJourney> {
   const notes = new Set<string>();
+  const tools = toolsOf(stage);
   const record = async (): Promise<readonly Polled[]> => {
     stage.running.dependencies?.forgetBefore(performance.now());
     const recorded = await recordTest(stage, target, name, file, "none");
-    const all = requestsOf(recorded, file, target, "");
+    // The first recording measures the keys. The second reuses them, and so leaves the stores as the test did.
+    const all = await withMeasuredKeys({ tools, target }, file, requestsOf(recorded, file, target, ""));
     if (recorded.hasUpgrades) notes.add(`the messages of ${name} over WebSockets were not sent`);
     for (const sentence of unreadBodies(all)) notes.add(sentence);
     for (const { outcome, route } of all) if (outcome === null) notes.add(`${route} was not sent: it is a stream`);
@@ -71,7 +74,7 @@ export async function recordTwice(
   );
   const [steps, writers] = [played.map(({ step }) => step), played.filter(({ step }) => !isRead(step))];
   const changes = requests.flatMap(({ before, after }) => target.changes(before, after));
-  const evidence = await evidenceOf(stage, target, [name, file], { all: requests, writers });
+  const evidence = await evidenceOf(tools, target, [name, file], { all: requests, writers });
   for (const [at, { step }] of writers.entries()) step.evidence = evidence[at];
   const keyRecords = evidence[0]?.facts.evidence?.keyRecords ?? [];
   return { journey: { name, steps, unit: new Map() }, changes, keyRecords, notes: [...notes] };

@@ -33,12 +33,12 @@ type Writer = JourneyRequest & { readonly other: JourneyRequest };
 
 /** One for each writer. Afterwards the stores are as before. */
 export async function evidenceOf(
-  stage: Stage,
+  tools: TrialTools,
   target: RestorableTarget,
   [journey, file]: readonly [string, JourneyFile],
   { all, writers }: { readonly all: readonly JourneyRequest[]; readonly writers: readonly Writer[] },
 ): Promise<readonly StepEvidence[]> {
-  const [tools, end] = [toolsOf(stage), await target.checkpoint()];
+  const [{ stage }, end] = [tools, await target.checkpoint()];
   const roles = await rolesIn(tools, target, all);
   const found: StepEvidence[] = [];
   for (const [at, one] of writers.entries()) {
@@ -85,7 +85,7 @@ function movedIn({ changes }: JourneyRequest): readonly string[] {
   return [...movedBy(changes.filter(({ kind }) => kind === "update")).keys()];
 }
 
-function toolsOf(stage: Stage): TrialTools {
+export function toolsOf(stage: Stage): TrialTools {
   const builder = new AttemptBuilder(stage, SCENARIO);
   const sender = new Sender(stage, new PlacedFaults(stage.now), () => builder.nextId());
   const around = (): never => {

@@ -3,6 +3,7 @@ import { olderMemberFacts } from "./older-files.ts";
 import { plainPlaces } from "./plain-places.ts";
 import type { RelatedTrial } from "./related.ts";
 import type { RouteFacts } from "./route-facts.ts";
+import { formIn } from "./route-identity.ts";
 
 /** The suffix for the name of a copied request that differs only in its idempotency key. */
 export const NEW_KEY = "with a new key";
@@ -21,6 +22,7 @@ export function keyUseIn(
 ): KeyUse | undefined {
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
   if (kind !== "variation" || member === undefined || member.endsWith(NEW_KEY)) return undefined;
+  if (formIn({ sent }) !== undefined) return undefined;
   const { otherField: field } = facts.requests?.[member] ?? olderMemberFacts(member);
   if (field !== undefined) return { by: "payload", field };
   const [, owner] = member.split(" with the key of ");

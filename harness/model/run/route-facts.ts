@@ -5,6 +5,7 @@ import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
+import type { RouteIdentity } from "./route-identity.ts";
 import type { CellGap, SituationId } from "./scorecard.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 import type { TrialIdentity } from "./trial-identity.ts";
@@ -95,6 +96,12 @@ export interface RouteFacts {
   /** The results of the contract checks. Set only for the route's first request with an idempotency key. */
   readonly key?: RouteKey;
   readonly keyLife?: KeyLife;
+  /** Which requests the service takes for the same operation. Absent if that was not measured. */
+  readonly identity?: RouteIdentity;
+  /** A field that is named like an idempotency key, although no experiment has shown that the service uses it. */
+  readonly unusedKey?: string;
+  /** False if the request reads nothing and only inserts rows, so that no race can affect it. Absent in older histories. */
+  readonly mayRace?: boolean;
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** The target file says `tables.undecided: warn`. */

@@ -38,6 +38,8 @@ export interface ScoreCell {
   /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
+  /** In the column `races`: the routes with which the route has raced. */
+  readonly partners?: string[] | undefined;
 }
 
 /** Why a route lacks trials in a situation. A cell with neither a trial nor a gap is undecided. */
@@ -61,6 +63,15 @@ export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
     const same = cells.filter((one) => one.situation === situation);
     const state = CELL_STATES.find((worst) => same.some((one) => one.state === worst));
     const reason = same.find((one) => one.state === state && one.reason)?.reason;
-    return state ? { situation, state, ...(reason && { reason }), trials: same.flatMap(({ trials }) => trials) } : [];
+    const partners = [...new Set(same.flatMap((one) => one.partners ?? []))];
+    return state
+      ? {
+          situation,
+          state,
+          ...(reason && { reason }),
+          ...(partners.length > 0 && { partners }),
+          trials: same.flatMap(({ trials }) => trials),
+        }
+      : [];
   });
 }

@@ -97,6 +97,18 @@ export const journey = z.strictObject({
     .describe(
       "What a retry may get if the request got a 202 and its job has failed for good. `stored`: a retry may get that 202 again. `released`: it must do the work, or report the failure",
     ),
+  repeatedHeader: z
+    .enum(["same-key", "allowed"])
+    .optional()
+    .describe(
+      "What a retry may do that has the header of its key twice. `same-key`: it must be replayed or refused. `allowed`: it may run again. Default: it may, and the scorecard says so",
+    ),
+  differentRequest: z
+    .record(z.string(), z.enum(["runs", "ignored"]))
+    .optional()
+    .describe(
+      "For each route: what may happen to a second request that has no key and differs in a field. `runs`: it must run or be refused. `ignored`: it may get the first result",
+    ),
   checksContract: z
     .boolean()
     .optional()

@@ -7,6 +7,7 @@ import { sampleOf } from "./sent-slots.ts";
 import { SuiteLinks } from "./suite-links.ts";
 
 export const suiteLinker: SuiteLinker = {
+  signerOf,
   linksOf: (requests) => new SuiteLinks(requests),
   isSuccess: (request, response) => hasWorked(sampleOf(request), response),
   signedCopies(request, original, texts, variables) {

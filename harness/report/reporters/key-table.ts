@@ -63,11 +63,34 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
     ({ key }) => key?.notChecked,
   );
   return [
+    ...identityRows(routes, isBrief),
     ...rows,
     ...[...unchecked].map(
       ([why, same]): KeyRow => ["the contract", `not checked: ${why}`, same.map(({ route }) => route).join(", ")],
     ),
   ];
+}
+
+/** What the experiments on the identity of each route have shown. The brief table has only the routes with a key. */
+function identityRows(routes: NonNullable<Report["routes"]>, isBrief: boolean): readonly KeyRow[] {
+  const facts = routes.flatMap(({ route, key, identity }) => {
+    if (identity === undefined || (isBrief && key === undefined)) return [];
+    const { parts, unknown, headerTwice } = identity;
+    const rest = isBrief || unknown.length === 0 ? "" : ` (not varied: ${fewNames(unknown)})`;
+    return [
+      ...(parts.length > 0 ? [{ route, situation: "the same operation if", result: fewNames(parts, 6) + rest }] : []),
+      ...(headerTwice && !isBrief ? [{ route, situation: "the header twice", result: headerTwice }] : []),
+    ];
+  });
+  return [...grouped(facts, ({ situation }) => situation)].flatMap(([situation, all]) =>
+    [...grouped(all, ({ result }) => result)].map(
+      ([result, same]): KeyRow => [
+        situation,
+        result,
+        fewNames([...new Set(same.map(({ route }) => route))], isBrief ? 2 : Infinity),
+      ],
+    ),
+  );
 }
 
 /** A bare "not checked" would contradict a cell of the scorecard that has a result. */

@@ -9,7 +9,7 @@ import { errorTrials, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
-import { type JourneyRoute, join } from "../journey-route.ts";
+import { hasOwnKey, type JourneyRoute, join } from "../journey-route.ts";
 import { payloadPlans } from "../keys/payload-plans.ts";
 import { handlerOf, tryAll } from "../own-trials.ts";
 import { siblingsOf } from "../requests/siblings.ts";
@@ -83,8 +83,8 @@ async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | unde
 }
 
 async function refusedPayloadsOf(route: JourneyRoute): Promise<readonly string[]> {
-  const { request, run } = route;
-  if (request.isSigned || (request.onceBy !== "header" && request.onceBy !== "field")) return [];
+  const { run } = route;
+  if (!hasOwnKey(route)) return [];
   const refused: string[] = [];
   for (const plan of (await payloadPlans(route)).filter(({ story }) => story === undefined).slice(0, PAYLOADS_MAX)) {
     const other = plan.steps.flatMap(membersIn).at(-1) ?? "";

@@ -4,9 +4,8 @@ import type { Contract } from "../../../model/target/contract.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { bodyFieldsOf } from "../../record/body-fields.ts";
 import { bodyTextOf, changed, headersOf, withReplaced } from "../../record/exact-request.ts";
-
-/** The minimum length at which a key is unlikely to equal another value in the request by chance. */
-const DISTINCT_CHARACTERS = 8;
+import { isNamedAsId } from "../../record/identity/client-ids.ts";
+import { DISTINCT_CHARACTERS } from "../../record/identity/request-parts.ts";
 
 export function placeInWords({ placement }: Contract["key"]): string {
   return "header" in placement ? `the header ${placement.header}` : "body" in placement ? placement.body : "the path";
@@ -39,8 +38,12 @@ export function withKey(request: HttpRequest, key: string, other: string | null)
     });
     return changed(request, { headers: rewritten });
   }
-  const field = bodyFieldsOf(request).find(({ value }) => String(value) === key);
-  if (field !== undefined) return other === null ? withoutField(request, key) : field.set(other);
+  // A small key, such as the nonce 1, may equal an id or an amount.
+  const fields = bodyFieldsOf(request).filter(({ value }) => String(value) === key);
+  const field = fields.find(({ name }) => isNamedAsId({ place: "field", name })) ?? fields[0];
+  if (field !== undefined && other === null) return withoutField(request, key);
+  if (field !== undefined)
+    return field.set(typeof field.value === "number" && /^\d{1,15}$/.test(other ?? "") ? Number(other) : other);
   const [path, query = ""] = request.path.split(/\?(.*)/s);
   const inQuery = inForm(query, key, other);
   return inQuery === undefined ? request : changed(request, { path: inQuery ? `${path}?${inQuery}` : (path ?? "") });

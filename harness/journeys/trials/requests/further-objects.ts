@@ -12,6 +12,7 @@ import { bodyFieldsOf } from "../../record/body-fields.ts";
 import { changed } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
+import { storedFormsOf } from "./named-rows.ts";
 import { hasUsualSize, withRaised } from "./raised-amounts.ts";
 import { type Series, type Siblings, withNewValues } from "./siblings.ts";
 import { copyOf, withNewKey } from "./variants.ts";
@@ -118,8 +119,10 @@ export function makerOf({ request, all }: JourneyRoute): Maker | undefined {
       const id = fieldText(fields, pointer) ?? "";
       const named = rows.filter(({ table, after = {} }) =>
         id.length >= NAME_CHARACTERS_MIN
-          ? Object.values(after).includes(id) && !holds(one.before, id)
-          : table.key.length === 1 && after[table.key.join()] === id && pointer.toLowerCase().endsWith("id"),
+          ? storedFormsOf(id).some((form) => Object.values(after).includes(form) && !holds(one.before, form))
+          : table.key.length === 1 &&
+            storedFormsOf(id).includes(after[table.key.join()] ?? "") &&
+            pointer.toLowerCase().endsWith("id"),
       );
       if (named.length === 0 || withId(request.request, id, id) === undefined) return [];
       const isChanged = named.some((row) => changedByIt.some((own) => own.place === row.place && own.id === row.id));

@@ -7,6 +7,7 @@ import type { FixedRequest } from "../../play/play.ts";
 import { holds } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { fieldsOf, withReplaced } from "../../record/exact-request.ts";
+import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import { copyOf, withNewKey } from "./variants.ts";
@@ -31,7 +32,7 @@ export interface Series {
  */
 export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> {
   const { request, run } = route;
-  if (request.isSigned) return null;
+  if (isSealed(request)) return null;
   if (request.key !== undefined || run.facts.repeat?.effect === "runs-again")
     return (number) => withNewKey(request, number);
   const { points } = await run.plays.of([run.name]);

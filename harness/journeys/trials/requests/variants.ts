@@ -1,14 +1,15 @@
 /** Copies of a recorded request with one thing changed: its user, its key, or its object. */
 
 import { NEW_KEY } from "../../../model/run/key-use.ts";
-import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { isSecretHeader } from "../../../model/target/secret-names.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { changedRows } from "../../play/state/checkpoint.ts";
-import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
+import { isCredentialHeader } from "../../record/credential-headers.ts";
+import { bodyTextOf, changed, headersOf, withReplaced } from "../../record/exact-request.ts";
+import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { withFreshKey } from "../keys/key-place.ts";
+import { forSameRow } from "./named-rows.ts";
 import { nudged } from "./other-values.ts";
 
 const USERS_MAX = 2;
@@ -21,7 +22,12 @@ export interface OfOtherUser extends FixedRequest {
 /** Copies the request with the credentials of other recorded requests. The payload and the idempotency key stay the same. */
 export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]): readonly OfOtherUser[] {
   const own = credentialsOf(one);
-  const others = new Map(all.map((other) => [String(credentialsOf(other)), other]));
+  const near = (one.nearUsers ?? []).map((headers, at) => {
+    const request = changed(one.request, { headers });
+    keepSecretsOf({ headers: request.headers });
+    return { ...one, name: `its test #${at + 1}`, request };
+  });
+  const others = new Map([...all, ...near].map((other) => [String(credentialsOf(other)), other]));
   const names = (pairs: typeof own): string => String(pairs.map(([name]) => name.toLowerCase()).sort());
   return [...others]
     .filter(([text, other]) => text !== String(own) && names(credentialsOf(other)) === names(own))
@@ -33,7 +39,10 @@ export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]
 }
 
 export function withCredentialsOf(user: JourneyRequest, request: HttpRequest): HttpRequest {
-  const headers = [...headersOf(request).filter(([name]) => !isCredential(name)), ...credentialsOf(user)];
+  // The header of a key may be named like a credential, as `X-Request-Key` is.
+  const isKept = (name: string): boolean =>
+    !isCredentialHeader(name) || (user.key !== undefined && user.request.headers[name.toLowerCase()] === user.key);
+  const headers = [...headersOf(request).filter(([name]) => isKept(name)), ...credentialsOf(user)];
   return changed(request, { headers });
 }
 
@@ -58,7 +67,9 @@ export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean
 export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
   if (one.key === undefined) return one;
   const digits = String(number).padStart(2, "0");
-  const key = nudged(one.key.slice(0, -2)) + digits;
+  const key = /^(0|[1-9]\d{0,14})$/.test(one.key)
+    ? String(Number(one.key) + number)
+    : nudged(one.key.slice(0, -2)) + digits;
   return withKey(one, number === 1 ? NEW_KEY : `with new key ${number}`, key);
 }
 
@@ -67,49 +78,28 @@ export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
  * Undefined unless the two requests address different rows of one table.
  */
 export function aimedAt(one: JourneyRequest, other: JourneyRequest): FixedRequest | undefined {
-  const [ours, theirs] = [namedRows(one), namedRows(other)];
-  for (const { place, id } of other.isSigned ? [] : theirs) {
-    const own = ours.find((row) => row.place === place && row.id !== id);
-    if (own === undefined) continue;
-    const parts = other.request.path.split("/");
-    // If the id is in the path, replace it only there, because a small id may equal an amount in the body.
-    const request = parts.includes(id)
-      ? changed(other.request, { path: parts.with(parts.lastIndexOf(id), own.id).join("/") })
-      : withReplaced(other.request, id, own.id);
-    return copyOf(other, "for the same object", request);
-  }
-  return undefined;
-}
-
-/** Lists the rows that a request changes, each with the value in its path or body that identifies the row. */
-function namedRows({ request, before, settled }: JourneyRequest): readonly { place: string; id: string }[] {
-  const values = new Set([...request.path.split(/[/?]/), ...fieldsOf(request).values()]);
-  return changedRows(before, settled).flatMap(({ place, table, before: row = {} }) =>
-    Object.entries(row).flatMap(([column, id]) => {
-      const canNameRow = table.key.includes(column) || !isNumeric(id);
-      return id && values.has(id) && canNameRow ? { place: `${place}.${column}`, id } : [];
-    }),
-  );
+  const request = isSealed(other) ? undefined : forSameRow(one, other);
+  return request && copyOf(other, "for the same object", request);
 }
 
 export function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
-  return { ...copyOf(one, words, withReplaced(one.request, one.key ?? "", key)), key };
+  const { request, key: old = "" } = one;
+  // A small number may also be an id or an amount, so it changes only in the key's own place.
+  const inPlace = /^\d+$/.test(old) ? withFreshKey(request, old, key) : request;
+  return { ...copyOf(one, words, inPlace === request ? withReplaced(request, old, key) : inPlace), key };
 }
 
 export function copyOf(
-  { name, route, response, tookMs, dependencies, onceBy, key, idFields = [] }: JourneyRequest,
+  { name, route, response, tookMs, dependencies, onceBy, key, idFields = [], sign }: JourneyRequest,
   words: string,
-  request: HttpRequest,
+  unsigned: HttpRequest,
 ): FixedRequest {
+  const request = sign?.(unsigned) ?? unsigned;
   // Register the copy's secrets for redaction, because a modified secret reveals all but one character of the real one.
-  keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
+  keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
   return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key, idFields };
 }
 
-export function credentialsOf({ request }: JourneyRequest) {
-  return headersOf(request).filter(([name]) => isCredential(name));
-}
-
-function isCredential(header: string): boolean {
-  return isSecretHeader(header) || /^x-.*(tenant|user|account|org|customer|merchant)/i.test(header);
+export function credentialsOf({ request, key }: JourneyRequest) {
+  return headersOf(request).filter(([name, value]) => isCredentialHeader(name) && value !== key);
 }

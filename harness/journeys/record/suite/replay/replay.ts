@@ -10,9 +10,10 @@ import type { RestorableTarget } from "../../../play/service/restorable-target.t
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import type { Exchanged } from "../../record-test.ts";
 import type { Work } from "../../seen-jobs.ts";
-import type { Harvest, LoggedRequest } from "../harvest.ts";
+import type { Harvest, LoggedRequest, NamedRequest } from "../harvest.ts";
 import { OrderedReplay } from "./in-order.ts";
 import { replayOnRows } from "./on-rows.ts";
+import { asNearUsers } from "./other-users.ts";
 import { type Refusal, type ReplayResult, WRITES_NOTHING, writtenBy } from "./replay-tools.ts";
 import { openServiceClient } from "./service-client.ts";
 import { Signer } from "./signer.ts";
@@ -59,11 +60,17 @@ export async function replay(
   const untried = harvest.gaps.filter(
     ({ route }) => !ordered.has(route) && refusals.every(({ request }) => request.route !== route),
   );
+  const usersNear = ({ route, atMs }: NamedRequest) => {
+    // The accepted copy may have a token that was signed again, so start from the request of the test.
+    const tested = harvest.ways.flat().find((one) => one.route === route && one.atMs === atMs);
+    return (tested ? asNearUsers(tested, harvest.log) : []).map((one) => tools.signer.withKnownKey(one).headers);
+  };
   return {
     exchanges: [...onRows.sequences, ...inOrder.sequences].flatMap((accepted, sequence) =>
-      accepted.map(({ exchange, request: { route, formerRoute } }) => ({
+      accepted.map(({ exchange, request }) => ({
         ...exchange,
-        inSuite: { route, formerRoute, sequence },
+        inSuite: { route: request.route, formerRoute: request.formerRoute, sequence },
+        ...(accepted.length === 1 && { nearUsers: usersNear(request) }),
       })),
     ),
     gaps: [...refusals.map(gapOf), ...untried].map((gap) => ({ ...gap, reason: redacted(gap.reason, stage.secrets) })),

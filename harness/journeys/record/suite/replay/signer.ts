@@ -45,6 +45,11 @@ export class Signer {
     return `${result}. Its signature is ${seconds} s old, and no new signature was accepted: give the service its webhook secret in start.env`;
   }
 
+  /** Signs the request's tokens with the key that the service has accepted, if it has needed one. */
+  withKnownKey<Request extends NamedRequest>(request: Request): Request {
+    return this.#known === undefined ? request : signedAgain(request, this.#known);
+  }
+
   async #tryKeys<Request extends NamedRequest>(
     request: Request,
     send: (signed: Request) => Promise<Accepted | string>,

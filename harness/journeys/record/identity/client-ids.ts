@@ -1,0 +1,74 @@
+/** Finds the values of a request that its client may have made up as an id. Only an experiment shows which is a key. */
+import { randomInt } from "node:crypto";
+import { isCardField, isSecretField, snakeCased } from "../../../model/target/secret-names.ts";
+import { holds } from "../../play/state/checkpoint.ts";
+import { RANDOM_ID } from "../../play/state/row-cells.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+import { partsOf, type RequestPart } from "./request-parts.ts";
+
+/** Such a name promises nothing. If the service ignores the field, the run asks about the repeat. */
+const SUGGESTS_KEY =
+  /(^|_)(nonce|(request|operation|op|mutation|message|submission|command|client_[a-z]+)_(id|key|token|uuid))$/;
+/** Under such a name, even a word or a small number may be an id. */
+const SUGGESTS_ID = /(^|_)(ref|reference|seq|sequence|txn?|transaction|external)(_?(id|no|number|code))?$/;
+/** People choose such values, and may use one again for a new object. */
+const LABEL = /(name|title|slug|login|handle|phone|mobile|sku|code|version|time|timestamp|_at)$/;
+const OF_CALLER =
+  /auth|api-?key|access|session|cookie|secret|[cx]srf|sign|hmac|tenant|user|account|org|customer|merchant/i;
+/** One word with a digit or of great length, which is neither a date nor a decimal or small number. */
+const OPAQUE = /^(?!\d{4}-\d\d-\d\d|[\d.-]{0,8}$|\d+\.\d+$|\w+:\/\/)(?=.*\d|.{16})[\w.:/+=|#-]{4,255}$/;
+const CHANGED_CHARACTERS = 6;
+
+/** Lists the ids that first appear in this request, the most likely key first. */
+export function clientIdsOf({
+  request,
+  route,
+  before,
+}: Pick<JourneyRequest, "request" | "route" | "before">): readonly RequestPart[] {
+  const parts = partsOf(request, route);
+  // The unique value beside a password names an account.
+  const hasPassword = parts.some(({ place, name }) => place === "field" && /passw/i.test(name));
+  const ids = parts.filter((part) => {
+    const text = String(part.value);
+    if (isOfCaller(part) || typeof part.value === "boolean" || !/[a-z\d]/i.test(text)) return false;
+    if (isNamedAsId(part)) return true;
+    const isId = isRandom(part) || (OPAQUE.test(text) && !LABEL.test(snakeCased(part.name)));
+    return isId && !hasPassword && !holds(before, text.match(RANDOM_ID)?.[0] ?? JSON.stringify(text));
+  });
+  const rankOf = (part: RequestPart): number => [suggestsKey, isNamedAsId, isRandom].filter((has) => has(part)).length;
+  return ids
+    .sort((one, other) => rankOf(other) - rankOf(one))
+    .filter(({ value }, at) => ids.findIndex((one) => one.value === value) === at);
+}
+
+export function suggestsKey({ place, name }: Pick<RequestPart, "place" | "name">): boolean {
+  return place === "field" && SUGGESTS_KEY.test(snakeCased(name));
+}
+
+export function isNamedAsId(part: Pick<RequestPart, "place" | "name">): boolean {
+  return suggestsKey(part) || (part.place === "field" && SUGGESTS_ID.test(snakeCased(part.name)));
+}
+
+/** Whether the value is a UUID or a long hex string, with at most a short prefix. */
+export function isRandom({ value }: RequestPart): boolean {
+  return /^([a-z]{1,12}[_:-])?\*$/i.test(String(value).replace(RANDOM_ID, "*"));
+}
+
+/** Whether the part authenticates or names the caller. */
+export function isOfCaller({ place, name }: RequestPart): boolean {
+  return place === "header" ? OF_CALLER.test(name) : place === "field" && (isSecretField(name) || isCardField(name));
+}
+
+/** Returns another id of the same format. It is random, because the service may remember ids across a restore. */
+export function freshId({ value }: Pick<RequestPart, "value">): string {
+  const old = String(value);
+  if (/^[1-9]\d{0,14}$|^0$/.test(old)) return String(Number(old) + 1);
+  const end = old.slice(-CHANGED_CHARACTERS).replace(/[a-z\d]/gi, (one) => {
+    const alphabet = /\d/.test(one) ? "123456789" : /[a-z]/.test(one) ? "abcdef" : "ABCDEF";
+    const others = alphabet.replace(one, "");
+    return others.charAt(randomInt(others.length));
+  });
+  // A prefix such as `ref-` stays, because the service may check it.
+  const kept = Math.max(old.length - CHANGED_CHARACTERS, old.search(/[a-z\d]+[^a-z\d]*$/i), 0);
+  return old.slice(0, kept) + end.slice(kept - old.length);
+}

@@ -1,0 +1,141 @@
+/**
+ * Finds idempotency keys by experiment, whatever their names.
+ *
+ * Take `POST /transfers` with `{ "nonce": "a1f3", "amount": 5 }`. Its repeat books nothing. With another `nonce` it books
+ * again, and after that the first nonce still books nothing. So `nonce` is the key of all requests to that route.
+ */
+import { grouped } from "../../../core/grouped.ts";
+import { onceFor } from "../../../core/once-for.ts";
+import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
+import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
+import type { JourneyFile } from "../../../model/target/journeys.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import { type JourneyRequest, withEvidence } from "../journey-requests.ts";
+import { bisect } from "./bisect.ts";
+import { clientIdsOf, freshId, isNamedAsId, isOfCaller, isRandom, suggestsKey } from "./client-ids.ts";
+import { type Probe, probeOf, type Service } from "./probe.ts";
+import { partsOf, type RequestPart, withId } from "./request-parts.ts";
+import { isSealed, withSigners } from "./signers.ts";
+
+/** Limits for one route, because an import may have thousands of ids, and a suite hundreds of requests. */
+const LIMITS = { ids: 32, tries: 12, requests: 2 };
+/** A message or a draft keeps its content, so a service need not compare the payloads of two deliveries. */
+const OBJECT_FIELD = /(^|_)(message|submission|local|temp|client(_(?!request|mutation|op)[a-z]+)?)_(id|uuid)$/;
+
+/** The key of each route. Later recordings and further environments reuse it, so that all of them agree. */
+const keysOf = onceFor((_: JourneyFile) => new Map<string, RequestPart | undefined>());
+
+/** Returns the requests, each with its signer and its measured key. The stores are then in an undefined state. */
+export async function withMeasuredKeys(
+  service: Service,
+  file: JourneyFile,
+  recorded: readonly JourneyRequest[],
+): Promise<readonly JourneyRequest[]> {
+  const all = await withSigners(service.tools.stage, recorded);
+  const keys = keysOf(file);
+  for (const [route, same] of grouped(all.filter(mayHaveKey), (one) => one.route)) {
+    if (keys.has(route)) continue;
+    // An optional key may be in only some requests of the route.
+    const byIds = grouped(same, (one) => String(clientIdsOf(one).map(({ name }) => name)));
+    const chosen = [...byIds].flatMap(([names, [first]]) => (names === "" ? [] : first));
+    let key: RequestPart | undefined;
+    for (const request of chosen.slice(0, LIMITS.requests)) key ??= await keyOf(service, request);
+    if (!keys.has(route)) keys.set(route, key);
+  }
+  return all.map((one) => {
+    const key = one.key === undefined ? keys.get(one.route) : undefined;
+    const own =
+      key && partsOf(one.request, one.route).find(({ place, name }) => place === key.place && name === key.name);
+    if (own === undefined || own.value === "") return one;
+    const onceBy = one.onceBy === "event" ? "event" : own.place === "header" ? "header" : "field";
+    return withEvidence(
+      { ...one, key: String(own.value), onceBy, isScheduled: false, mayNameObject: mayNameObject(own, one, all) },
+      file,
+    );
+  });
+}
+
+function mayHaveKey(one: JourneyRequest): boolean {
+  const isLeftOut = one.answer === "untested" || one.answer === "allowed";
+  const hasWorked = one.changes.length > 0 && one.response.status < 400 && one.request.method !== "GET";
+  return one.key === undefined && hasWorked && !isLeftOut && !isSealed(one);
+}
+
+async function keyOf(service: Service, request: JourneyRequest): Promise<RequestPart | undefined> {
+  const probe = await probeOf(service, request);
+  if (probe === undefined) return undefined;
+  const { isSuccess, changes } = probe.repeat;
+  const isOwn = ({ place }: StateChange): boolean => request.changes.some((one) => one.place === place);
+  // A repeat may skip an "insert if missing", and still book its amount. The run asks about that.
+  if (isSuccess && changes.some((one) => isOwn(one) && mayBeWork(one))) return undefined;
+  const ids = clientIdsOf(request).slice(0, LIMITS.ids);
+  const reactionTo = (some: readonly RequestPart[]) =>
+    probe.reactionTo(some.reduce((copy, part) => withId(copy, part, freshId(part)), request.request));
+  const { found } = await bisect([ids.slice(0, 1), ids.slice(1)], reactionTo, LIMITS.tries);
+  for (const part of found) if (await namesOperation(probe, request, part)) return part;
+  if (found.length > 0) return undefined;
+  // Two ids may each be unique, so that only a change of both runs.
+  const [first] = ids;
+  if (first && ids.length > 1 && isNamedAsId(first) && (await reactionTo(ids)) === "runs") return first;
+  for (const part of ids.filter((one) => isNamedAsId(one) || isRandom(one)).slice(0, LIMITS.requests))
+    if (await isToldApart(probe, request, part)) return part;
+  return undefined;
+}
+
+function mayBeWork({ kind, place, expires, was = {} }: StateChange): boolean {
+  if (kind === "call") return true;
+  if (kind === "update")
+    return (
+      !expires && Object.keys(was).some((column) => isNumeric(was[column]) && senseOfColumn(column) !== "bookkeeping")
+    );
+  return !expires && !isRecordTable(place) && senseOfTable(place) !== "maybe-log";
+}
+
+/** Rules out a value that the request only sets, and the id of an object that the request creates or overwrites. */
+async function namesOperation(probe: Probe, { request, route }: JourneyRequest, id: RequestPart): Promise<boolean> {
+  if (suggestsKey(id)) return true;
+  const second = await probe.send(withId(request, id, freshId(id)));
+  if (probe.hasRun(await probe.send(request, second.end))) return false;
+  if (!probe.repeat.isSuccess) return true;
+  const fields = partsOf(request, route).filter(
+    (one) => one.place === "field" && one.name !== id.name && !isOfCaller(one),
+  );
+  if (fields.length === 0) return request.method === "POST" || id.place === "header";
+  const overwrites = async (some: readonly RequestPart[]) => {
+    const copy = some.reduce(
+      (one, part) =>
+        typeof part.value === "boolean" ? part.setIn(one, !part.value) : withId(one, part, freshId(part)),
+      request,
+    );
+    const result = await probe.send(copy);
+    if (!result.isSuccess) return result.status === 409 ? "same" : "invalid";
+    const isNewRow = ({ kind, place }: StateChange): boolean => kind === "insert" && !isRecordTable(place);
+    if (!probe.hasRun(result)) return "same";
+    // A new row shows a second part of the identity, which hides what the other fields do.
+    return result.changes.some(isNewRow) && request.method === "POST" ? "invalid" : "runs";
+  };
+  return (await bisect([fields.slice(0, LIMITS.ids)], overwrites, LIMITS.tries)).found.length === 0;
+}
+
+/**
+ * Whether the service recognises the id although no second operation can run, as after a checkout has emptied the cart.
+ * A new id is then valid alone, and afterwards gets a refusal that the repeat does not get.
+ */
+async function isToldApart(probe: Probe, { request, before }: JourneyRequest, id: RequestPart): Promise<boolean> {
+  const copy = withId(request, id, freshId(id));
+  const { isSuccess, status } = await probe.send(copy);
+  return !isSuccess && status !== probe.repeat.status && probe.hasRun(await probe.send(copy, before));
+}
+
+/** Whether the key may be the id of an object, so that "get or create" is a right response to another payload. */
+function mayNameObject(key: RequestPart, one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  if (OBJECT_FIELD.test(snakeCased(key.name))) return true;
+  if (key.place === "header" || suggestsKey(key)) return false;
+  const hasAmount = partsOf(one.request, one.route).some(
+    ({ place, name, value }) =>
+      place === "field" && name !== key.name && isNumeric(String(value)) && !/id$/i.test(name),
+  );
+  const isUsedBy = ({ request, route, changes }: JourneyRequest): boolean =>
+    route !== one.route && changes.length > 0 && partsOf(request, route).some(({ value }) => value === key.value);
+  return !hasAmount || (!isNamedAsId(key) && all.some(isUsedBy));
+}

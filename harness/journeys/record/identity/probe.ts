@@ -1,0 +1,96 @@
+/** Sends changed copies of a recorded request after it, and sees whether they do the work that a plain repeat skips. */
+import type { StateChange } from "../../../model/run/state-changes.ts";
+import { isRecordTable } from "../../../model/run/usual-names.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { CleanPlays } from "../../play/clean/clean-plays.ts";
+import type { PlaySetting } from "../../play/play.ts";
+import { POLL_MS_MAX, QUIET_MS } from "../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
+import { bodyTextOf } from "../exact-request.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+import { PAUSES_MS } from "../record-test.ts";
+import type { Reaction } from "./bisect.ts";
+
+export type Service = Pick<PlaySetting, "tools" | "target">;
+
+export interface Probed {
+  readonly isSuccess: boolean;
+  readonly status: number;
+  readonly changes: readonly StateChange[];
+  /** The state afterwards. */
+  readonly end: Checkpoint;
+}
+
+export interface Probe {
+  /** What the unchanged request does when it comes again. */
+  readonly repeat: Probed;
+  /** Sends a copy. By default it follows the recorded request. */
+  send(copy: HttpRequest, from?: Checkpoint): Promise<Probed>;
+  hasRun(result: Probed): boolean;
+  reactionTo(copy: HttpRequest): Promise<Reaction>;
+}
+
+/**
+ * Returns undefined if a repeat writes everywhere that the first request did.
+ * `isRecord` tells logs and tables of keys from effects. They count only if the request has no other write to skip.
+ */
+export async function probeOf(
+  service: Service,
+  request: JourneyRequest,
+  isRecord = isRecordTable,
+): Promise<Probe | undefined> {
+  const prompt = service.target.changes(request.before, request.responded);
+  const isPrompt = ({ place }: StateChange): boolean => prompt.some((one) => one.place === place);
+  // Waiting for a job is slow, so first see whether the handler itself recognises the repeat.
+  for (const awaitsJobs of request.changes.every(isPrompt) ? [false] : [false, true]) {
+    const writes = request.changes.filter((one) => awaitsJobs || isPrompt(one));
+    if (writes.length === 0) continue;
+    const send = (copy: HttpRequest, from = request.settled) => sendCopy(service, request, copy, from, awaitsJobs);
+    const repeat = await send(request.request);
+    const skipped = writes.filter((one) => !repeat.changes.some((other) => isSameWrite(one, other)));
+    const effects = skipped.filter(({ place, expires }) => !expires && !isRecord(place));
+    const work = effects.length > 0 ? effects : skipped;
+    if (work.length === 0) continue;
+    const isWork = (one: StateChange): boolean =>
+      work.some(({ place }) => place === one.place) && !repeat.changes.some((other) => isSameWrite(one, other));
+    const hasRun = ({ isSuccess, changes }: Probed): boolean => isSuccess && changes.some(isWork);
+    const reactionTo = async (copy: HttpRequest): Promise<Reaction> => {
+      if (hasRun(await send(copy))) return "runs";
+      return hasRun(await send(copy, request.before)) ? "same" : "invalid";
+    };
+    return { repeat, send, hasRun, reactionTo };
+  }
+  return undefined;
+}
+
+/** Whether `other` writes in the same way as `one`. An update must change at least the same columns. */
+function isSameWrite(one: StateChange, other: StateChange): boolean {
+  const hasColumns = Object.keys(one.was ?? {}).every((column) => column in other.cells);
+  return one.place === other.place && one.kind === other.kind && hasColumns;
+}
+
+async function sendCopy(
+  { tools, target }: Service,
+  recorded: JourneyRequest,
+  copy: HttpRequest,
+  from: Checkpoint,
+  awaitsJobs: boolean,
+): Promise<Probed> {
+  const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
+  keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
+  const name = `${recorded.name}, changed`;
+  const plays = new CleanPlays(tools, target, { ...recorded, name, request }, from);
+  const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
+  // Work that follows the response without a poll would otherwise write into the next play.
+  const isLate = !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
+  await target.drain(QUIET_MS);
+  await target.settle(
+    awaitsJobs || (isLate && target.polls.size === 0) ? PAUSES_MS.short : QUIET_MS,
+    awaitsJobs ? POLL_MS_MAX : 0,
+  );
+  const end = await target.checkpoint();
+  const changes = target.changes(play.base, end).filter((one) => !target.isEqual([one], []));
+  return { isSuccess: play.open.length === 0, status: play.end.responses[0]?.status ?? 0, changes, end };
+}

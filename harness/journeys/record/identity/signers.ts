@@ -1,0 +1,32 @@
+/** Finds how each signed request was signed, so that a changed copy can get a valid signature. */
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import { changed, headersOf, wholeBodyOf } from "../exact-request.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+
+export const NO_SIGNER =
+  "Idemproof cannot sign a changed request. If it has an HMAC in a header, give the secret as start.env.WEBHOOK_SECRET";
+
+/** Whether the request has a signature that Idemproof cannot make, so that the service would refuse a changed copy. */
+export function isSealed({ isSigned, sign }: JourneyRequest): boolean {
+  return isSigned && sign === undefined;
+}
+
+/** Adds `sign` to each request whose signature can be computed from a setting, or from a literal in the project's code. */
+export async function withSigners(stage: Stage, all: readonly JourneyRequest[]): Promise<readonly JourneyRequest[]> {
+  const linker = all.some(({ isSigned }) => isSigned) ? await stage.loadSuiteLinker?.() : undefined;
+  if (linker === undefined) return all;
+  const { secretTextsOf } = await import("../suite/replay/signing-keys.ts");
+  const secrets = [...stage.secrets, ...secretTextsOf(stage.target)];
+  return all.map((one) => {
+    const signer = one.isSigned ? linker.signerOf(one.request.headers, wholeBodyOf(one.request), secrets) : undefined;
+    if (signer === undefined) return one;
+    const sign = (copy: HttpRequest): HttpRequest => {
+      const signed = signer(copy.headers, wholeBodyOf(copy));
+      return changed(copy, {
+        headers: headersOf(copy).map(([name, value]) => [name, signed[name.toLowerCase()] ?? value]),
+      });
+    };
+    return { ...one, sign };
+  });
+}
