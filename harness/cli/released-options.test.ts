@@ -6,9 +6,14 @@ import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES } from "../dev/testing/released-files.ts";
 import { COMMANDS } from "./commands.ts";
 
-const releases: Record<string, string[]>[] = ["format-1", "9567da2", "2ce031bd", "87ffe7fe", "e2d76d39"].map(
-  (release) => JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")),
-);
+const releases: Record<string, string[]>[] = [
+  "format-1",
+  "9567da2",
+  "2ce031bd",
+  "87ffe7fe",
+  "e2d76d39",
+  "b8c462a7",
+].map((release) => JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")));
 
 test.each([...new Set(releases.flatMap(Object.keys))])("%s has every flag that a release gave it", async (command) => {
   const help = await helpOf(command);

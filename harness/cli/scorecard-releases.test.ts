@@ -1,7 +1,7 @@
-/** Users keep known failures with trials, journeys with contracts, and tools that read our schemas. These come from commit e2d76d39. */
+/** Users keep known failures with trials, journeys with contracts, and tools that read our schemas.  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { knownFiles } from "../api/failures/known-reports.ts";
 import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
@@ -11,47 +11,50 @@ import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { comparedWith } from "../report/known.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
-const KEPT = join(FIXTURES, "e2d76d39");
 const FAILING = ["defects", "contract"];
 const RUNS = ["wallet", ...FAILING];
 
 const jsonAt = async (path: string) => JSON.parse(await readFile(path, "utf8"));
 
-test.each(RUNS)("the report in %s is read whole", async (folder) => {
-  const path = await unpacked(join(KEPT, folder), "report.json");
-  expect(await readReport(path)).toMatchObject(await jsonAt(path));
-});
+describe.each(["e2d76d39", "b8c462a7"])("%s", (release) => {
+  const KEPT = join(FIXTURES, release);
 
-test.each(RUNS)("the target file in %s is read with its snapshot", async (folder) => {
-  const { file } = await readTarget(join(KEPT, folder, "target.yaml"));
-  expect(file.journeys?.["smoke"]).toHaveProperty("saved");
-});
+  test.each(RUNS)("the report in %s is read whole", async (folder) => {
+    const path = await unpacked(join(KEPT, folder), "report.json");
+    expect(await readReport(path)).toMatchObject(await jsonAt(path));
+  });
 
-test.each(RUNS)("the history in %s gets the results of e2d76d39", async (folder) => {
-  const before = await readReport(await unpacked(join(KEPT, folder), "report.json"));
-  const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
-  expect(report.verdict).toBe(FAILING.includes(folder) ? "fail" : "pass");
-  expect(report.attempts).toBe(before.attempts);
-  expect(differencesBetween(before, report)).toEqual([]);
-});
+  test.each(RUNS)("the target file in %s is read with its snapshot", async (folder) => {
+    const { file } = await readTarget(join(KEPT, folder, "target.yaml"));
+    expect(file.journeys?.["smoke"]).toHaveProperty("saved");
+  });
 
-test.each(FAILING)("the known failures in %s are read whole, and still match their run", async (folder) => {
-  const known = (await knownFiles([], await readTarget(join(KEPT, folder, "target.yaml")))) ?? [];
-  expect(known).toMatchObject([await jsonAt(join(KEPT, folder, "known.json"))]);
-  const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
-  expect(comparedWith(report, known)).toMatchObject({ result: "pass", new: [], fixed: [] });
-});
+  test.each(RUNS)("the history in %s gets the results of its release", async (folder) => {
+    const before = await readReport(await unpacked(join(KEPT, folder), "report.json"));
+    const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
+    expect(report.verdict).toBe(FAILING.includes(folder) ? "fail" : "pass");
+    expect(report.attempts).toBe(before.attempts);
+    expect(differencesBetween(before, report)).toEqual([]);
+  });
 
-test.each(["target", "report", "client", "load", "bench"])(
-  "the %s schema keeps each key, type, and value",
-  async (kind) => {
-    const name = `${kind}.schema.json`;
-    const released = promisesOf(await jsonAt(await unpacked(join(KEPT, "schemas"), name)));
-    const today = new Set(promisesOf(await jsonAt(join(PROJECT, "harness", name))));
-    expect(released.length).toBeGreaterThan(20);
-    expect(released.filter((one) => !today.has(one))).toEqual([]);
-  },
-);
+  test.each(FAILING)("the known failures in %s are read whole, and still match their run", async (folder) => {
+    const known = (await knownFiles([], await readTarget(join(KEPT, folder, "target.yaml")))) ?? [];
+    expect(known).toMatchObject([await jsonAt(join(KEPT, folder, "known.json"))]);
+    const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
+    expect(comparedWith(report, known)).toMatchObject({ result: "pass", new: [], fixed: [] });
+  });
+
+  test.each(["target", "report", "client", "load", "bench"])(
+    "the %s schema keeps each key, type, and value",
+    async (kind) => {
+      const name = `${kind}.schema.json`;
+      const released = promisesOf(await jsonAt(await unpacked(join(KEPT, "schemas"), name)));
+      const today = new Set(promisesOf(await jsonAt(join(PROJECT, "harness", name))));
+      expect(released.length).toBeGreaterThan(20);
+      expect(released.filter((one) => !today.has(one))).toEqual([]);
+    },
+  );
+});
 
 interface Schema {
   readonly $ref?: string;
