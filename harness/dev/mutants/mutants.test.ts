@@ -6,7 +6,7 @@ import { mutationsOf, OPERATORS } from "./mutations.ts";
 import { sourceOf } from "./operators/source.ts";
 import { isNewMistake, resultOf, totalsOf } from "./score.ts";
 import { readService, SERVICE_NAMES } from "./service.ts";
-import { variationsOf } from "./variations.ts";
+import { variationsOf, varied } from "./variations.ts";
 
 const services = SERVICE_NAMES.map(readService);
 const textsOf = (path: string, code: string, kind: string) =>
@@ -78,12 +78,26 @@ test("a seed repeats its mutants, and another one gives them other harmless chan
   const lease = readService("lease");
   expect(namesOf(lease, 1)).toEqual(namesOf(lease, 1));
   expect(namesOf(lease, 2)).not.toEqual(namesOf(lease, 1));
-  expect(variationsOf(lease)).toHaveLength(9);
+  expect(variationsOf(lease)).toHaveLength(11);
   const { files } = mutantOf(lease, "none+routes+statuses+opaque-tables+key-in-body");
   expect(`${files["main.py"]}${files["smoke.mjs"]}`).not.toMatch(
     /\/rides|'finished'|request_keys|get\("idempotency-key/,
   );
   expect(() => mutantOf(lease, "none+typo")).toThrow("found +typo, expected one of");
+});
+
+test("a new name for the key leaves the key of a provider as it is", () => {
+  const { files } = mutantOf(readService("lease"), "none+key-name");
+  expect(`${files["main.py"]}${files["client.mjs"]}`.match(/x-vorgang|idempotency-key/g)).toEqual([
+    "x-vorgang",
+    "idempotency-key",
+    "x-vorgang",
+  ]);
+});
+
+test.each(services)("the own harmless changes of $name fit each of its mutations", (service) => {
+  for (const { path, text } of service.mutations)
+    expect(() => varied(service, { ...service.files, [path]: text }, Object.keys(service.variations))).not.toThrow();
 });
 
 test("a pass without a reason is a mistake, a question is none, and a known miss stays in the totals", () => {

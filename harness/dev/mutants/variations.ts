@@ -59,6 +59,16 @@ const GENERAL: Readonly<Record<string, Variation>> = {
     const added = withSchema(files, main, "polled", [table, "insert into workers values (1, 0, now())"]);
     return added === files ? files : { ...added, [main]: POLLERS[languageOf(main)](added[main] ?? "") };
   },
+  // A call to a provider keeps its header. There the name is followed by a colon and a value other than the client's key.
+  "key-name": (files) =>
+    /hasKey|idempotency-key/.test(files["smoke.mjs"] ?? "")
+      ? mapped(files, (code) =>
+          code
+            .replace(/"idempotency-key"(?=[)\]]|: (key|randomUUID)\b)/gi, '"x-vorgang"')
+            .replace(/\bidempotency_key\b/g, "x_vorgang")
+            .replace(/\brequest_id\b/g, "vorgang"),
+        )
+      : files,
   statuses: (files) =>
     renamed(
       files,

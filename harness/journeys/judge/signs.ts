@@ -5,6 +5,7 @@ import { isNumeric, type StateChange, type StateDifference, siteOfDifference } f
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isExtraRow } from "./differences.ts";
 import { isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { isBookkeeping, isNamedAsRecord } from "./roles/names.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { countsTries, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
@@ -12,6 +13,7 @@ import type { Comparison } from "./violation.ts";
 type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): boolean {
+  if (isExtraRow(difference)) return isAuditOfTry(group, difference);
   if (difference.side !== "other" || difference.change.kind !== "insert") return false;
   const owner = countsTries(group, difference);
   const isUndisturbedJob = owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference);
@@ -20,11 +22,26 @@ export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): 
   const isOnlyWrite = isOnlyPlace(group, change.place);
   // A real quantity can look like a retry counter, as when `seats` goes from 1 to 2, so never excuse it.
   if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
-  const isCount = /^\d$/.test(actual ?? "") && /^[01]?$/.test(expected ?? "") && Number(actual) > Number(expected);
+  // A version counts each update of the row, so even one clean request takes it beyond 1.
+  const [usual, most] = isBookkeeping(difference.column) ? [/^\d?$/, /^\d\d?$/] : [/^[01]?$/, /^\d$/];
+  const isCount = most.test(actual ?? "") && usual.test(expected ?? "") && Number(actual) > Number(expected);
   const isError = expected === null && actual?.startsWith("[") === true;
   const isLaterTime = laterBy !== undefined || (expected === null && actual === "<today>");
   const notesFailure = isError || (owner === "job" && isLaterTime);
   return isCount || (isDisturbed(trial) && notesFailure);
+}
+
+/**
+ * Whether the row only says that a table of keys or jobs has changed, as an audit trigger does.
+ * The service never reads the row, and the table that it names is compared itself.
+ */
+function isAuditOfTry(group: RouteGroup, difference: StateDifference): boolean {
+  const { place, cells } = difference.change;
+  const { holdsKey = [], polled = [] } = group.facts.evidence ?? {};
+  const namesTable = [...holdsKey, ...polled].some((table) => table !== place && Object.values(cells).includes(table));
+  return (
+    namesTable && group.facts.unread.includes(place) && isNamedAsRecord(place) && !hasClearQuantity(group, difference)
+  );
 }
 
 export function isLeftLock({ group, trial, clean, difference }: DifferenceContext): boolean {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { tableOf } from "../../model/run/table-state.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { exactRequest } from "./exact-request.ts";
-import { formerIdWords, idWordsOf, routeOf } from "./route-names.ts";
+import { formerIdWords, idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
 
 function stateOf(rows: Record<string, readonly string[]>, changed = ""): Checkpoint {
   const tables = Object.entries(rows).map(
@@ -36,4 +36,19 @@ test.each([
   const exchange = { before: stateOf(ALL), settled: stateOf(ALL, "hammer") };
   expect(routeOf(request, idWordsOf(exchange, EARLIER))).toBe(`POST ${route}`);
   expect(routeOf(request, formerIdWords(exchange.settled))).toBe(`POST ${former}`);
+});
+
+test("the words of requests with the same statements are one route, unless a POST may name its action", () => {
+  const routesOf = (method: string, ways: readonly string[]) => {
+    const all = ["mug", "tee"].map((word, at) => ({
+      request: exactRequest(method, `/cart/items/${word}`, [], new Uint8Array()),
+      before: stateOf({ lines: [] }),
+      settled: stateOf({ lines: [word] }),
+      way: ways[at] ?? "",
+    }));
+    return all.map((one) => routeOf(one.request, itemWordsOf(one, all)).split("/").at(-1));
+  };
+  expect(routesOf("PUT", ["insert", "insert"])).toEqual([":id", ":id"]);
+  expect(routesOf("PUT", ["insert", "update"])).toEqual(["mug", "tee"]);
+  expect(routesOf("POST", ["insert", "insert"])).toEqual(["mug", "tee"]);
 });

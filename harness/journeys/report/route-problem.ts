@@ -239,6 +239,6 @@ function momentOf({ end, trace }: ConfirmedTrial): string {
   return isOfJob || trace === undefined ? " in its job" : " that follows the response";
 }
 
-function isRefusedAtLimit({ kind, plan }: ConfirmedTrial): boolean {
-  return kind === "repeat" && plan !== undefined && isRaceForLimit(plan);
+function isRefusedAtLimit({ kind, plan, end }: ConfirmedTrial): boolean {
+  return kind === "repeat" && (plan ? isRaceForLimit(plan) : end.identity?.family === "limit");
 }

@@ -34,7 +34,9 @@ export function keyUseIn(
 
 /** Shortens generated request names for display: "as the user of POST /login" becomes "from another user". */
 export function plainRequests(words: string): string {
-  return plainPlaces(words).replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user");
+  return plainPlaces(words)
+    .replace(/ as the user of \S+ [^\s,]+( #\d+)?/g, " from another user")
+    .replace(/ with new key \d+/g, ` ${NEW_KEY}`);
 }
 
 /** The suffix for the name of a request that the same user sends with another token, session, or API key. */

@@ -172,9 +172,9 @@ export interface TrialEnd {
   readonly mismatchedCalls?: readonly string[];
   /**
    * A call whose response the mock had to guess, so that the trial cannot be judged.
-   * `line` is the setting that would define the response.
+   * `line` is the setting that would define the response. `parameter`: the unknown ones that hid an object from a lookup.
    */
-  readonly unknownCall?: { readonly site: string; readonly line: string };
+  readonly unknownCall?: { readonly site: string; readonly line: string; readonly parameter?: string };
   /**
    * Set if the provider declined the call. `changes`: the state before any retry.
    * `isTold`: a response with a success status reports the failure.

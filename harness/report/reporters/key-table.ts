@@ -79,7 +79,9 @@ function identityRows(routes: NonNullable<Report["routes"]>, isBrief: boolean): 
     const rest = isBrief || unknown.length === 0 ? "" : ` (not varied: ${fewNames(unknown)})`;
     return [
       ...(parts.length > 0 ? [{ route, situation: "the same operation if", result: fewNames(parts, 6) + rest }] : []),
-      ...(headerTwice && !isBrief ? [{ route, situation: "the header twice", result: headerTwice }] : []),
+      ...(headerTwice && (!isBrief || headerTwice === "runs again")
+        ? [{ route, situation: "the header twice", result: headerTwice }]
+        : []),
     ];
   });
   return [...grouped(facts, ({ situation }) => situation)].flatMap(([situation, all]) =>

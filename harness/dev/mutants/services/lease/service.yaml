@@ -6,6 +6,13 @@ start: exec .venv/bin/python main.py
 env: { PAYMENTS_URL: "${dependency.payments}" }
 effects: ["select rider, amount from rides"]
 variations:
+  tracing:
+    web.py:
+      "status, result = handle": |-
+        db.execute("select set_config('app.trace', %s, false)", (self.headers.get("x-request-id"),))
+                            status, result = handle
+    main.py: { "charge text": "charge text, trace text default current_setting('app.trace', true)" }
+    client.mjs: { '"application/json" }': '"application/json", "x-request-id": randomUUID() }' }
   key-in-body:
     main.py: { 'headers.get("idempotency-key")': 'body.get("request_id")' }
     client.mjs: { 'headers["idempotency-key"]': body.request_id }

@@ -4,6 +4,16 @@ start: exec node server.mjs
 env: { WAREHOUSE_URL: "${dependency.warehouse}" }
 effects: [select stock from products, "select quantity, status from orders"]
 variations:
+  tracing:
+    server.mjs:
+      "product_id int": "product_id int, trace text"
+      "quantity) values ($1, $2, $3)": "quantity, trace) values ($1, $2, $3, $4)"
+      "[cart, product, quantity]": "[cart, product, quantity, trace]"
+      "product, quantity })": "product, quantity }, trace)"
+      "await json(request)": 'await json(request), request.headers["x-request-id"]'
+    client.mjs: { '"application/json" }': '"application/json", "x-request-id": randomUUID() }' }
+  prefixed-ids:
+    server.mjs: { "{ id: made": '{ id: "ord_" + made', '(\d+)': 'ord_(\d+)' }
   cache:
     server.mjs:
       "create table": "create table if not exists rates (name text primary key, rate int, expires_at timestamptz); create table"

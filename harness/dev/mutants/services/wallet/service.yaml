@@ -5,6 +5,9 @@ start: exec node server.mjs
 env: { MAIL_URL: "${dependency.mail}" }
 effects: [select balance from wallets, "select amount, status from payments"]
 variations:
+  prefixed-ids:
+    server.mjs: { "/wallets/:id/": "/wallets/wal_:id/", "/payments/:id/": "/payments/pay_:id/" }
+    smoke.mjs: { "${wallet.id}/": "wal_${wallet.id}/", "${payment.id}/": "pay_${payment.id}/" }
   key-in-body:
     server.mjs: { 'headers: { "idempotency-key": key }, body: { amount }': "body: { amount, request_id: key }" }
     smoke.mjs: { '}, { "idempotency-key":': ", request_id:" }
