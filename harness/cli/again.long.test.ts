@@ -26,7 +26,7 @@ test("a failure stays open until its replay passes, and its files stay after tha
   await rm(join(directory, "reports"), { recursive: true });
   const again = ["again", "--times", "1"];
   const failed = await idemproof(again, { directory });
-  expect(failed).toMatchObject({ code: 1, stdout: expect.stringMatching(/^x FAILED /) });
+  expect(failed).toMatchObject({ code: 1, stdout: expect.stringMatching(/^x STILL FAILS /) });
   await serve("reference");
   const fixed = await idemproof(again, { directory });
   expect(fixed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\+ FIXED +One order was created twice\n/) });

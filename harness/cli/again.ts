@@ -1,23 +1,24 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 
+import { type SavedFailure, savedFailureOf, savedRoutes } from "../api/failures/saved-failures.ts";
+import { grouped } from "../core/grouped.ts";
+import type { RouteGroup } from "../model/run/route-group.ts";
+import { type Outcome, recheckJourneys } from "./again-journeys.ts";
+import { countsLine, outcomeText, verdictOf } from "./again-lines.ts";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
 import { closeFailure, type OpenFailure, openFailures } from "../api/failures/open-failures.ts";
-import { recordedViolation } from "../api/failures/recorded-violation.ts";
-import { countOf, type Repeat, replayVerdict } from "../api/failures/replay.ts";
+import { type RecordedViolation, recordedViolation } from "../api/failures/recorded-violation.ts";
+import { countOf, replayVerdict } from "../api/failures/replay.ts";
 import { readReport } from "../api/reports/report-file.ts";
 import type { EnvironmentChoices } from "../api/run/backends.ts";
 import type { GivenAgain } from "../api/target/target-source.ts";
-import { escaped, escapedLines } from "../core/escaped.ts";
+import { escaped } from "../core/escaped.ts";
 import { exitCodeOf, exitCodes } from "../core/exit.ts";
-import { Failure } from "../core/fail.ts";
+import { asFailure, Failure } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { ReportDirectory } from "../history/report-directory.ts";
-import { worstOf } from "../model/run/invariant.ts";
 import { PART_NAMES } from "../report/parts/whole.ts";
-import { lastLine } from "../report/reporters/terminal/last-line.ts";
-import { colorsOf } from "../report/reporters/terminal/terminal-style.ts";
-import { hasColor } from "../terminal/color.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
 import { debugFailure } from "./again-keep.ts";
@@ -38,16 +39,16 @@ interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly allowHost?: readonly string[];
 }
 
-interface Outcome {
-  readonly result: "pass" | "fail" | "inconclusive";
-  readonly because: string;
+/** An open failure with the path of its report. `replay` is a `Failure` if its target is gone or has changed. */
+interface Listed {
+  readonly failure: OpenFailure;
+  readonly path: string;
+  readonly replay: RecordedViolation | Failure;
+  /** Set if it can share a run with the other failures of its target. */
+  readonly saved?: SavedFailure | undefined;
 }
 
-const MARKS: Readonly<Record<Outcome["result"], string>> = {
-  pass: "+ FIXED",
-  fail: "x FAILED",
-  inconclusive: "! CANNOT TELL",
-};
+const REPORT_DIR = join(".idemproof", "again");
 
 export function againCommand(): Command {
   const command = new Command("again").argument("[target]", "only the failures of this target, by its name");
@@ -64,31 +65,49 @@ export function againCommand(): Command {
 
 async function replayOpen(target: string | undefined, options: Options): Promise<number> {
   const signal = interruption();
-  const lists = await openFailures();
-  const results: Outcome["result"][] = [];
-  for (const { directory, failures } of lists) {
-    for (const failure of failures) {
-      const report = join(directory, failure.run, "report.json");
-      const outcome = await outcomeOf(report, failure, target, options, signal);
-      if (signal.aborted) return exitCodes.interrupted;
-      if (outcome === null) continue;
-      results.push(outcome.result);
-      process.stdout.write(
-        `${MARKS[outcome.result].padEnd(13)}  ${escaped(failure.headline ?? failure.message)}\n               ${escapedLines(outcome.because)}\n`,
+  const outcomes: Outcome[] = [];
+  for (const { directory, failures } of await openFailures()) {
+    const listed = await readFailures(directory, failures, target, options);
+    const runs = grouped(listed, (one) => (one.saved ? JSON.stringify(one.saved.replay.recipe.source) : one));
+    for (const together of runs.values()) {
+      // A service that does not start proves nothing about its failures. The others can still be replayed.
+      const found = await outcomesOf(together, outcomes.length + 1, options, signal).catch((error: unknown) =>
+        signal.aborted ? [] : together.map((_, index) => cannotTell(asFailure(error), index)),
       );
-      if (outcome.result === "pass") await closeFailure(directory, failure);
+      if (signal.aborted) return exitCodes.interrupted;
+      for (const [index, { state, lines }] of found.entries()) {
+        const failure = together[index]?.failure;
+        const headline = failure ? [escaped(failure.headline ?? failure.message)] : [];
+        process.stdout.write(outcomeText({ state, lines: [...headline, ...lines] }));
+        if (failure && state === "fixed") await closeFailure(directory, failure);
+      }
+      outcomes.push(...found);
     }
   }
-  const exitCode = results.length === 0 ? exitCodes.pass : exitCodeOf(worstOf(results));
-  process.stdout.write(`${results.length === 0 ? "no failure is open" : countsLine(results, exitCode)}\n`);
-  return exitCode;
+  process.stdout.write(`${countsLine(outcomes)}\n`);
+  return exitCodeOf(verdictOf(outcomes));
 }
 
-/** The last failure may be fixed while an earlier one is not. */
-function countsLine(results: readonly Outcome["result"][], exitCode: number): string {
-  const count = (result: Outcome["result"]): number => results.filter((one) => one === result).length;
-  const figures = `${count("pass")} fixed, ${count("fail")} failed again, ${count("inconclusive")} cannot tell`;
-  return lastLine({ verdict: worstOf(results) }, exitCode, figures, colorsOf(hasColor()));
+function cannotTell({ message, headline }: Failure, index: number): Outcome {
+  return { state: "cannot-tell", lines: [index === 0 ? message : headline] };
+}
+
+async function readFailures(directory: string, failures: readonly OpenFailure[], target: string | undefined, { header }: Options): Promise<readonly Listed[]> {
+  const listed: Listed[] = [];
+  for (const [run, ofRun] of grouped(failures, (one) => one.run)) {
+    const path = join(directory, run, "report.json");
+    let routes: readonly RouteGroup[] | undefined;
+    for (const failure of ofRun)
+      try {
+        const replay = await recordedViolation(path, failure.violation, header === undefined ? {} : { header });
+        if (!isOfTarget(replay.report.target, target)) continue;
+        routes ??= replay.target.file.journeys ? await savedRoutes(join(directory, run, "history.ndjson")) : [];
+        listed.push({ failure, path, replay, saved: savedFailureOf(replay, routes) });
+      } catch (error) {
+        listed.push({ failure, path, replay: asFailure(error) });
+      }
+  }
+  return listed;
 }
 
 /** The later parts of a target file have their part after its name. */
@@ -123,41 +142,30 @@ async function keepOpen(target: string | undefined, options: Options): Promise<n
   return exitCodeOf("pass");
 }
 
-/** Null: the failure belongs to another target than the user chose. */
-async function outcomeOf(
-  path: string,
-  { violation }: OpenFailure,
-  target: string | undefined,
-  options: Options,
-  signal: AbortSignal,
-): Promise<Outcome | null> {
-  try {
-    const { header, hasTimes } = options;
-    const replay = await recordedViolation(path, violation, header === undefined ? {} : { header });
-    if (!isOfTarget(replay.report.target, target)) return null;
-    // A journey places its holds and faults exactly. Only a burst depends on chance.
-    const isExact = replay.target.file.journeys && replay.ofRecipe?.trial.kind !== "at-once";
-    const times = isExact && !hasTimes ? 1 : options.times;
-    const reportDir = join(".idemproof", "again");
-    await using _ = await ReportDirectory.claim(reportDir);
-    const repeats = await repeatsOf(replay, { ...options, times, reportDir, endsAtFailure: true }, signal);
-    // The headline of a journey names its route, and its id says nothing more.
-    const id = violation.startsWith("ends-as-clean-sequence.") ? "" : `, ${violation}`;
-    const evidence = `${replay.report.target}${id}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
-    const result = resultOf(repeats);
-    const doubt = result === "inconclusive" ? repeats.find((one) => one.result === "inconclusive") : undefined;
-    if (replay.violation.route && doubt) return { result, because: `${evidence}: ${doubt.because}` };
-    const isSearched = replay.violation.searchedBy !== undefined && !replay.ofRecipe && doubt !== undefined;
-    const remedy = `If that passes, remove ${dirname(dirname(path))} to close the failures of this target`;
-    return { result, because: isSearched ? `${evidence}. ${doubt.because}. ${remedy}` : evidence };
-  } catch (error) {
-    // A target that is gone or has changed proves nothing about the failure. The others can still be replayed.
-    if (error instanceof Failure) return { result: "inconclusive", because: error.message };
-    throw error;
-  }
+/** `number` names the report folder of a shared run. */
+async function outcomesOf(together: readonly [Listed, ...Listed[]], number: number, options: Options, signal: AbortSignal): Promise<readonly Outcome[]> {
+  const [{ replay, path }] = together;
+  if (replay instanceof Failure) throw replay;
+  await using _ = await ReportDirectory.claim(REPORT_DIR);
+  const saved = together.flatMap((one) => one.saved ?? []);
+  if (saved.length === 0) return [await replayAlone(replay, path, options, signal)];
+  const times = options.hasTimes ? options.times : 1;
+  return await recheckJourneys(saved, { ...options, times, reportDir: join(REPORT_DIR, String(number)) }, signal);
 }
 
-function resultOf(repeats: readonly Repeat[]): Outcome["result"] {
+async function replayAlone(replay: RecordedViolation, path: string, options: Options, signal: AbortSignal): Promise<Outcome> {
+  const { violation, report, target, ofRecipe } = replay;
+  // A journey places its holds and faults exactly. Only a burst depends on chance.
+  const isExact = target.file.journeys && ofRecipe?.trial.kind !== "at-once";
+  const times = isExact && !options.hasTimes ? 1 : options.times;
+  const repeats = await repeatsOf(replay, { ...options, times, reportDir: REPORT_DIR, endsAtFailure: true }, signal);
+  // The headline of a journey names its route, and its id says nothing more.
+  const id = violation.route ? "" : `, ${violation.id}`;
+  const evidence = `${report.target}${id}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
   const verdict = replayVerdict(repeats);
-  return verdict === "skip" ? "inconclusive" : verdict;
+  if (verdict === "pass" || verdict === "fail") return { state: verdict === "pass" ? "fixed" : "still-fails", lines: [evidence] };
+  const doubts = repeats.flatMap((one) => (one.result === "inconclusive" ? one.because : [])).slice(0, 1);
+  const isSearched = violation.searchedBy !== undefined && !ofRecipe && !violation.route;
+  const remedy = `If that passes, remove ${dirname(dirname(path))} to close the failures of this target`;
+  return { state: "cannot-tell", lines: [evidence, ...doubts, ...(isSearched ? [remedy] : [])] };
 }

@@ -1,5 +1,6 @@
 /** Tests each journey of the target file: records it, runs the trials of its routes, and writes them to the history. */
 
+import { Recheck } from "./trials/schedule/recheck.ts";
 import { addAbortListener } from "node:events";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz } from "../model/run/route-choice.ts";
@@ -31,23 +32,26 @@ import { Tiers } from "./trials/schedule/tiers.ts";
 export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;
   const sequence = only?.trials.find(isGenerated);
+  const again = chosen?.again;
+  // For `again`, the scenarios select only the checks of the contract.
+  const phases = again ? undefined : chosen?.scenarios;
   const isQuick = step.isQuick ?? false;
   const { stage, scenario } = tools;
   await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
-  using traces = new TrialTraces(stage, only?.trials);
+  using traces = new TrialTraces(stage, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
   const { start, restless } = first ?? (await observeIdleService(target, traces));
   const choice = new ChosenRoutes(chosen);
   using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RouteGroup[] = [];
-  const journeys = Object.entries(stage.target.file.journeys ?? {});
+  const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(([name]) => again?.journeys.includes(name) ?? true);
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
     if (isUsed) await target.restore(start, { restarts: true });
-    const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, chosen?.scenarios));
+    const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, phases));
     if (first && !isUsed) journey.adopt(first);
     isUsed = true;
-    for (const text of unchosenInWords(chosen?.scenarios)) journey.omitted.add(text);
+    for (const text of unchosenInWords(phases)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
@@ -56,7 +60,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       journey.listed.map((route) =>
         orBareRecord(route.run, () =>
           withQuestionedLines(
-            traces.addedTo(recordOf(journey, route, !only && !chosen?.isSurvey && !chosen?.fuzz)),
+            traces.addedTo(recordOf(journey, route, !only && !again && !chosen?.isSurvey && !chosen?.fuzz)),
             route.run,
           ),
         ),
@@ -79,6 +83,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       if (chosen?.isSurvey) await survey(journey);
       else if (only && sequence) await replaySequence(journey, only.group, sequence, stage);
       else if (only) await playRecipe(journey, only, stage);
+      else if (again) await new Recheck(journey, again, isQuick).playAll();
       else if (chosen?.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
       else {
         // The saved snapshot already gives the number of routes,
@@ -100,7 +105,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       await further.end(isDone);
       save(own);
     }
-    const wantsAllRoutes = !only && !chosen?.routes && !choice.spares.has(name);
+    const wantsAllRoutes = !only && !again && !chosen?.routes && !choice.spares.has(name);
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys)

@@ -3,6 +3,7 @@
  * scenario violates the same invariant again.
  */
 
+import { isSameFailure } from "./recheck-outcome.ts";
 import { isWrong } from "../../journeys/judge/assessment.ts";
 import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
 import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
@@ -51,10 +52,12 @@ export function repeatIn(
 /** A route may have several defects. But a failed repeat or race ends some of its other trials, and so may hide this one. */
 function repeatOnRoute(route: FailedRoute, history: History, violations: readonly Violation[]): Repeat {
   const all = violations.flatMap((one) => failedTrialOf(history, one)?.route ?? []);
-  const alike = all.filter(({ disturbance }) => disturbance === route.disturbance);
-  const same = alike.find(
-    ({ name, places }) => name === route.name && places.some((one) => route.places.includes(one)),
+  const same = all.find((one) => isSameFailure(one, route));
+  const alike = all.filter(({ disturbance, identity }) =>
+    route.identity ? identity?.family === route.identity.family : disturbance === route.disturbance,
   );
+  const changed = alike.find(({ name, identity }) => name === route.name && identity && identity.name === route.identity?.name);
+  if (changed && !same) return { result: "failed", because: `in another way: ${routeHeadline(changed)}` };
   if (same) return { result: "failed", because: routeHeadline(same) };
   const other = alike[0] ?? all.find(({ disturbance }) => disturbance === "repeat" || disturbance === "race");
   const because = other ? `it fails in another way: ${routeHeadline(other)}` : history.footprints?.obstacles?.[0];

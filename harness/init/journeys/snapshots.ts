@@ -7,7 +7,7 @@ import { Failure } from "../../core/fail.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
-import type { ScenarioWatch } from "../../runner/running-order.ts";
+import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
@@ -19,12 +19,6 @@ import type { Given } from "../proposal/proposal.ts";
 import type { Summary } from "../summary.ts";
 
 type Survey = Pick<Summary, "notes" | "refusal" | "advice">;
-
-/** A journey reports its steps only if it is watched. A survey has no failures to report. */
-const ONLY_PROGRESS: ScenarioWatch = {
-  after: async () => undefined,
-  groupsOf: () => ({ harmIn: () => "none", fail: () => undefined }),
-};
 
 /** A journey of the user stays as it is. A run finds its snapshot by the default name. */
 export function withSnapshotNames(given: Given): Given {

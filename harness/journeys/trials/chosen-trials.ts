@@ -1,5 +1,5 @@
 /**
- * Reruns the saved trials of a failure for `idemproof again`.
+ * Reruns the saved trials of a failure for `idemproof replay` and `again --keep`.
  * Requests are matched by name, because ids differ between recordings.
  */
 
@@ -48,7 +48,7 @@ export async function playRecipe(
 }
 
 /** Recreates the checkpoints and the additional requests that the saved trials refer to. */
-async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
+export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { request, run, all } = route;
   const known = [
     ...all,

@@ -1,4 +1,6 @@
 /** Which routes a run tests, after `--route` and `--shard`, and with which trials. */
+import type { SituationId } from "./scorecard.ts";
+import type { TrialPlan } from "./trial-plan.ts";
 import type { Shard } from "./shard.ts";
 
 export interface RouteChoice {
@@ -11,6 +13,34 @@ export interface RouteChoice {
   readonly scenarios?: ScenarioChoice;
   /** For `fuzz`: generated sequences replace the listed trials. */
   readonly fuzz?: JourneyFuzz;
+  /** For `again`: the failures of earlier runs replace the listed trials. */
+  readonly again?: SavedFailures;
+}
+
+export interface SavedFailures {
+  /** The failed trials of each failure, with the trial of its headline first. */
+  readonly failures: readonly (readonly SavedTrial[])[];
+  /** The routes that broke their contract. They get the checks that `scenarios` selects. */
+  readonly checkedRoutes: readonly string[];
+  /** The journeys that have any of these routes. */
+  readonly journeys: readonly string[];
+  /** How often to run a saved trial that passes. */
+  readonly times: number;
+}
+
+export interface SavedTrial {
+  readonly journey: string;
+  readonly route: string;
+  /** The name of the recorded request, such as `POST /orders #2`. */
+  readonly request: string;
+  /** The other routes of the trial. */
+  readonly partners: readonly string[];
+  readonly plan: TrialPlan;
+  /** The stable name of the trial, and what it left wrong. */
+  readonly name: string;
+  readonly wrong: readonly string[];
+  /** The scorecard cell of the trial, and then the cells that failed because of it. */
+  readonly cells: readonly SituationId[];
 }
 
 export interface JourneyFuzz {

@@ -1,0 +1,67 @@
+/** Reads the trials of a failure from its saved history, and builds the one scenario that checks many such failures. */
+import { readHistory } from "../../history/read-history.ts";
+import { isGenerated } from "../../model/run/generated-plan.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { SavedTrial } from "../../model/run/route-choice.ts";
+import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import { cellsOfViolation } from "../../report/failure-cells.ts";
+import type { Report, ReportedViolation } from "../../report/report.ts";
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { chosenScenarios } from "../target/journey-scenario.ts";
+import { loadScenarios } from "../scenarios.ts";
+import { withRouteChoice } from "../target/route-selection.ts";
+import type { SavedCause } from "./recheck-outcome.ts";
+import type { RecordedViolation } from "./recorded-violation.ts";
+
+export interface SavedFailure extends SavedCause {
+  readonly replay: RecordedViolation;
+  readonly trials: readonly SavedTrial[];
+  readonly journeys: readonly string[];
+}
+
+export async function savedRoutes(history: string): Promise<readonly RouteGroup[]> {
+  return routeGroupsIn((await readHistory(history)).scenarios);
+}
+
+/** Undefined for a sequence of `fuzz`, and for a history whose trials have no names or no cells. Those run separately. */
+export function savedFailureOf(replay: RecordedViolation, groups: readonly RouteGroup[]): SavedFailure | undefined {
+  const { report, violation } = replay;
+  const others = toldCauses(report).find(({ lead }) => lead.id === violation.id)?.others ?? [];
+  const violations = [violation, ...others];
+  const ofTrials = violations.filter(({ isOfJourney }) => !isOfJourney);
+  const trials = ofTrials.flatMap((one) => savedTrialOf(one, report, groups) ?? []);
+  const own = groups.filter(({ facts }) => violations.some(({ operation }) => operation === facts.route));
+  if (trials.length < ofTrials.length || own.length === 0 || !report.routes?.some(({ cells }) => cells)) return undefined;
+  return { replay, report, violations, trials, journeys: own.map(({ facts }) => facts.journey) };
+}
+
+export async function recheckScenarios(all: readonly SavedFailure[], times: number): Promise<readonly Scenario[]> {
+  const broken = all.flatMap(({ violations }) => violations).filter(({ isOfJourney }) => isOfJourney);
+  const again = {
+    failures: all.map(({ trials }) => trials),
+    checkedRoutes: [...new Set(broken.flatMap(({ operation }) => operation ?? []))],
+    journeys: all.flatMap(({ journeys }) => journeys),
+    times,
+  };
+  const scenarios =
+    broken.length > 0
+      ? await chosenScenarios({ only: [...new Set(broken.map(({ scenario }) => scenario))] }, { again })
+      : (await loadScenarios(["journey"])).map((one) => withRouteChoice(one, { again }));
+  return scenarios.filter(({ id }) => id === "journey");
+}
+
+function savedTrialOf(violation: ReportedViolation, report: Report, groups: readonly RouteGroup[]): SavedTrial | undefined {
+  if (violation.route?.identity === undefined) return undefined;
+  const { name: route, partners, trial: words, identity: { name, wrong = [] } } = violation.route;
+  // The report may append to the words of a trial, so the longest match wins.
+  const [found] = groups
+    .filter(({ facts }) => facts.route === route)
+    .flatMap((group) => group.trials.map((trial: ConfirmedTrial) => ({ group, trial })))
+    .filter(({ trial }) => trial.plan && trial.end.identity?.name === name && words.startsWith(trial.words))
+    .sort((one, other) => other.trial.words.length - one.trial.words.length);
+  const plan = found?.trial.plan;
+  if (found === undefined || plan === undefined || isGenerated(plan)) return undefined;
+  const { name: request, facts: { journey } } = found.group;
+  return { journey, route, request, partners, plan, name, wrong, cells: cellsOfViolation(report, violation) };
+}

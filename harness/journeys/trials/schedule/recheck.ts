@@ -1,0 +1,140 @@
+/**
+ * Checks all saved failures of a journey on one recording, for `idemproof again`.
+ *
+ * A saved trial can only prove that a failure is still there. If it passes or misses its breakpoint, the repair may
+ * have moved the defect to another statement. So the route then gets all trials of that scorecard cell, as in a run.
+ */
+import { Failure } from "../../../core/fail.ts";
+import type { SavedFailures, SavedTrial } from "../../../model/run/route-choice.ts";
+import { ControlLost } from "../../play/clean/control.ts";
+import { prepare } from "../chosen-trials.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { type ListedPhase, PHASES } from "../phases.ts";
+import { failsAgain } from "../saved-trial.ts";
+import type { JourneyRun } from "./journey-run.ts";
+import { PhaseRunner } from "./phase-runner.ts";
+import { recoverByRestarts } from "./restart-recovery.ts";
+
+export class Recheck {
+  readonly #journey: JourneyRun;
+  readonly #saved: SavedFailures;
+  readonly #isQuick: boolean;
+  /** The trials whose requests could not be made from the new recording, each with the reason. */
+  readonly #unprepared = new Map<SavedTrial, string>();
+
+  constructor(journey: JourneyRun, saved: SavedFailures, isQuick: boolean) {
+    this.#journey = journey;
+    this.#saved = saved;
+    this.#isQuick = isQuick;
+  }
+
+  async playAll(): Promise<void> {
+    const [journey, { failures, checkedRoutes }] = [this.#journey, this.#saved];
+    const open = new Set(failures.map((trials) => trials.filter((one) => one.journey === journey.name)));
+    const wanted = [...checkedRoutes, ...[...open].flat().flatMap(({ route, partners }) => [route, ...partners])];
+    await journey.begin(({ route }) => wanted.includes(route), () => undefined);
+    journey.agenda.isCatchingUp = true;
+    for (const name of checkedRoutes.flatMap((route) => this.#requestsTo(route)))
+      await this.#on(name, async (route) => {
+        for (const withFaults of [false, true]) await route.keyChecks.play(route, { withFaults });
+      });
+    // Crashes come last, because they may end the sessions of the recording.
+    for (const isCrash of [false, true])
+      for (const trials of open)
+        if (await this.#hasFailure(trials.filter(({ cells }) => (cells[0] === "crash") === isCrash))) open.delete(trials);
+    for (const phase of PHASES)
+      for (const trial of [...open].flat()) if (trial.cells.includes(phase.situation)) await this.#play(trial, phase);
+    for (const trial of [...open].flat()) await this.#search(trial);
+  }
+
+  async #hasFailure(trials: readonly SavedTrial[]): Promise<boolean> {
+    let hasFailed = false;
+    for (const trial of trials) {
+      if (hasFailed) break;
+      this.#journey.tools.stage.trialWatch?.tell(`${trial.route} with ${trial.name}`, "saved trials");
+      this.#unprepared.set(trial, `the test no longer sends ${trial.request}`);
+      await this.#on(trial.request, async (route) => {
+        await route.run.control();
+        if (!(await this.#prepare(route, trial))) return;
+        for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1) hasFailed = await failsAgain(route.run, trial);
+      });
+    }
+    return hasFailed;
+  }
+
+  async #prepare(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {
+    const { run } = route;
+    // Such a route now promises nothing about a repeat, so only its cell can say what a run would.
+    const isUnpromised = !run.plays.requestOf(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
+    if (isUnpromised && trial.plan.kind === "repeat" && trial.plan.start === undefined) {
+      this.#unprepared.set(trial, "a repeat runs again, and the request has no key");
+      return false;
+    }
+    try {
+      await prepare(route, [trial.plan]);
+      this.#unprepared.delete(trial);
+      return true;
+    } catch (error) {
+      if (!(error instanceof Failure && error.code === "usage")) throw error;
+      this.#unprepared.set(trial, error.message);
+      return false;
+    }
+  }
+
+  /** Looks for a trial that could not be prepared among all trials of its route. Without it, its cell stays undecided. */
+  async #search(trial: SavedTrial): Promise<void> {
+    const reason = this.#unprepared.get(trial);
+    if (reason === undefined) return;
+    const runs = () => this.#requestsOf(trial).flatMap((name) => this.#journey.routes.get(name)?.run ?? []);
+    const isPlayed = () => runs().some(({ trials }) => trials.some(({ end }) => end.identity?.name === trial.name));
+    for (const phase of PHASES) if (!isPlayed()) await this.#play(trial, phase);
+    if (!isPlayed()) for (const cell of trial.cells) runs()[0]?.noteGap(cell, "undecided", reason);
+  }
+
+  async #play(trial: SavedTrial, phase: ListedPhase): Promise<void> {
+    const { agenda } = this.#journey;
+    for (const name of this.#requestsOf(trial))
+      await this.#on(name, (route) => {
+        // Hide the other routes. Otherwise `--quick` could leave a shared job to one that does not get this phase.
+        const involved = [...this.#journey.routes].filter(([, one]) => one === route || trial.partners.includes(one.request.route));
+        return new PhaseRunner({ agenda, routes: new Map(involved) }, [route], this.#isQuick).run([phase]);
+      });
+  }
+
+  #requestsOf({ request, route }: SavedTrial): readonly string[] {
+    return this.#journey.routes.has(request) ? [request] : this.#requestsTo(route);
+  }
+
+  #requestsTo(route: string): readonly string[] {
+    return [...this.#journey.routes].flatMap(([name, { request }]) => (request.route === route ? name : []));
+  }
+
+  /** Does the work on a route. If its recorded request has stopped working, records the test again and retries once. */
+  async #on(name: string, work: (route: JourneyRoute) => Promise<void>): Promise<void> {
+    const journey = this.#journey;
+    const { routes, agenda } = journey;
+    const route = routes.get(name);
+    if (route === undefined || route.run.facts.answer === "untested" || agenda.unrecoverable.has(name)) return;
+    if (route.run.facts.notTested) await recoverByRestarts(journey, [route]);
+    if (await this.#succeeds(name, work)) return;
+    journey.slowDown();
+    await recoverByRestarts(journey, await journey.record((request) => request.name === name));
+    if (!(await this.#succeeds(name, work))) agenda.unrecoverable.add(name);
+  }
+
+  async #succeeds(name: string, work: (route: JourneyRoute) => Promise<void>): Promise<boolean> {
+    const route = this.#journey.routes.get(name);
+    if (route === undefined || route.run.facts.notTested) return false;
+    const { run } = route;
+    const { length } = run.trials;
+    this.#journey.compareRepeats();
+    try {
+      await work(route);
+    } catch (error) {
+      if (!(error instanceof ControlLost)) throw error;
+      run.trials.length = length;
+      run.facts.notTested = error.message;
+    }
+    return run.facts.notTested === undefined;
+  }
+}
