@@ -91,11 +91,13 @@ export async function runAndPrint(
       if (options.updateRoutes) await updateRoutes(marked, whole, choices);
       const isNarrowed = Boolean(options.only ?? options.except);
       const notice = whole.parts[0]?.judgement.result === "fail" ? keylessNotice(parts[0].target, path) : null;
+      const isRateLimited = whole.report.routes?.some(({ doubts }) => doubts?.some((one) => one.isRateLimited));
+      const ofLimit = isRateLimited && (await import("../init/rate-limit-notice.ts")).rateLimitNotice(parts[0].target);
       return showVerdict(whole, {
         json,
         directory: resolve(options.reportDir),
         isNarrowed,
-        notice: [notice, knownNotice(parts[0], whole, options.reportDir)].filter(Boolean).join("\n"),
+        notice: [notice, ofLimit, knownNotice(parts[0], whole, options.reportDir)].filter(Boolean).join("\n"),
         open: options.open,
       });
     },

@@ -29,6 +29,8 @@ export const knownFileSchema = z.strictObject({
   ),
   /** By route: the trials like its failures that were played. A failure in one of the others is new. Left out: all. */
   tried: z.record(z.string(), names).optional(),
+  /** By route of a journey: its scorecard cells that had trials, and the tables that it wrote. Left out by older releases. */
+  routes: z.record(z.string(), z.strictObject({ tested: names, writes: names })).optional(),
   /** Scenarios that may be inconclusive, and reasons for which the whole run may be. */
   inconclusive: z.strictObject({ scenarios: names, reasons: names }).optional(),
   /** What the earlier runs checked. Left out: everything. */
@@ -41,8 +43,8 @@ export type KnownFailure = KnownFile["failures"][number];
 
 export function knownFileText(file: KnownFile): string {
   const parts = Object.entries(file).map(([name, value]) => {
-    const routes = Object.entries(file.tried ?? {}).map(([route, all]) => `${oneLine(route)}: ${oneLine(all)}`);
-    if (name === "tried") return `  "${name}": ${inLines(routes, "{}")}`;
+    const routes = Object.entries(value ?? {}).map(([route, all]) => `${oneLine(route)}: ${oneLine(all)}`);
+    if (name === "tried" || name === "routes") return `  "${name}": ${inLines(routes, "{}")}`;
     return `  "${name}": ${Array.isArray(value) ? inLines(value.map(oneLine), "[]") : oneLine(value)}`;
   });
   return `{\n${parts.join(",\n")}\n}\n`;

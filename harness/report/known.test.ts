@@ -93,7 +93,7 @@ test("a known invariant that fails in one more scenario is new, with advice for 
   const now = { ...then, scenarios: then.scenarios.flatMap((one) => [one, { ...one, id: "other" }]) };
   const lastLine = (earlier: Report) => knownLines({ ...now, known: comparedWith(now, [earlier]) }).at(-1);
   expect(lastLine(then)).toContain("a second --known");
-  expect(lastLine(ran(1))).toContain("not in the known reports");
+  expect(lastLine(ran(1))).toMatch(/^new: /);
 });
 
 test("the short file gives the same result as the report that it was made from", () => {

@@ -3,6 +3,8 @@
  * fails: only new violations fail the run.
  */
 
+import { coverageOf, hasNewObstacle, newlyUntested } from "./known-coverage.ts";
+import { routesToday, withRenames } from "./known-renames.ts";
 import { grouped } from "../core/grouped.ts";
 import { reasonIdentity } from "../model/run/older-files.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
@@ -27,7 +29,8 @@ import type { Report } from "./report.ts";
 type Known = NonNullable<Report["known"]>;
 
 export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
-  const earlier = files.map(shortFormOf);
+  const { files: earlier, renamed } = withRenames(files.map(shortFormOf), routesToday(report));
+  const untested = newlyUntested(report, earlier);
   const known = seenIn(earlier);
   const found = defectsIn(report);
   const matched = found.filter((one) => known.some((other) => isSame(one, other)));
@@ -50,6 +53,8 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
     result: resultOf(report, earlier, fresh),
     new: fresh,
     fixed: withoutRepetitions(fixed),
+    ...(untested.length > 0 && { untested }),
+    ...(renamed.length > 0 && { renamed }),
     ...(isCoarse && { isCoarse }),
   };
 }
@@ -91,6 +96,10 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
         ...(differs ? [differs] : []),
       ]),
   );
+  const covered = union(({ routes = {} }) => Object.keys(routes)).map((route) => {
+    const listOf = (field: "tested" | "writes") => union(({ routes }) => routes?.[route]?.[field]);
+    return [route, { tested: listOf("tested"), writes: listOf("writes") }] as const;
+  });
   const routes = union(({ tried = {} }) => Object.keys(tried));
   return {
     format: 1,
@@ -109,6 +118,7 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
     ...(routes.length > 0 && {
       tried: Object.fromEntries(routes.map((route) => [route, union(({ tried }) => tried?.[route])])),
     }),
+    ...(covered.length > 0 && { routes: Object.fromEntries(covered) }),
     inconclusive: {
       scenarios: union((one) => one.inconclusive?.scenarios),
       reasons: union((one) => one.inconclusive?.reasons),
@@ -145,6 +155,7 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
       ...ofTrials,
     ],
     tried: triedIn(file, ofTrials),
+    routes: coverageOf(file),
     inconclusive: { scenarios: idsOf(file.scenarios, "inconclusive"), reasons: file.reasons },
     checked: checkedIn(file),
   };
@@ -161,7 +172,7 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
   const knownReasons = earlier.flatMap(({ inconclusive }) => inconclusive?.reasons ?? []).map(reasonIdentity);
   const isOpen =
     report.attempts === 0 ||
-    report.routes?.some(({ obstacles }) => obstacles) ||
+    report.routes?.some((row) => hasNewObstacle(row, earlier)) ||
     report.reasons.some((reason) => !knownReasons.includes(reasonIdentity(reason))) ||
     report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id)) ||
     report.scenarios.some(({ skipKind }) => skipKind === "bail");

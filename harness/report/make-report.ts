@@ -1,5 +1,6 @@
 /** Makes the finished report from a judgement. */
 
+import { routesToday, withRenames } from "./known-renames.ts";
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
@@ -48,7 +49,9 @@ export function makeReport(judgement: Judgement, journeys: JourneyReport, known?
       proof: judgement.proof,
     }),
   };
-  return { ...summed, ...routesIn(judgement, summed, journeys) };
+  const whole = { ...summed, ...routesIn(judgement, summed, journeys) };
+  const { files, renamed } = withRenames(known ?? [], routesToday(whole));
+  return renamed.length === 0 ? whole : makeReport(judgement, journeys, files);
 }
 
 function withoutSummary(

@@ -239,6 +239,12 @@ export const reportSchema = z.strictObject({
       new: z.array(defect),
       /** What the earlier reports have, and this run did not see although it ran the scenario. */
       fixed: z.array(defect),
+      /** What the earlier reports tested and this run did not. With `trial`: a known failure that it could not confirm. */
+      untested: z
+        .array(z.strictObject({ route: z.string(), cells: z.array(z.string()), trial: z.string().optional(), reason: z.string() }))
+        .optional(),
+      /** The tables of known failures that a route now writes under another name. */
+      renamed: z.array(z.strictObject({ route: z.string(), from: z.string(), to: z.string() })).optional(),
       /** A failure of a journey is known only by an entry without `trials`, which also covers other defects. */
       isCoarse: z.literal(true).optional(),
     })

@@ -82,7 +82,12 @@ export const reportedRoute = z.strictObject({
     .describe(
       "The trials that a journey has played. With `wrong`: it looked like a failure of its family, and was played only once",
     ),
-  obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, even if its failures are known"),
+  obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, unless it concerns only the trials of known failures"),
+  doubts: z
+    .array(z.strictObject({ reason: z.string(), trial: reportedTrial.optional(), isRateLimited: z.literal(true).optional() }))
+    .optional()
+    .describe("All that is undecided in its cells, apart from questions. `trial` could not be played or confirmed"),
+  writes: z.array(z.string()).optional().describe("The tables and kinds of keys that its trials have changed"),
 });
 
 export type ReportedRoute = z.output<typeof reportedRoute>;
@@ -110,6 +115,12 @@ export type FailedRoute = z.output<typeof failedRoute>;
 
 export function routeHeadline({ name, problem }: FailedRoute): string {
   return `${name}: ${problem}`;
+}
+
+/** Such as `POST /orders with a repeat (orders: extra)`. */
+export function failedTrialText(route: FailedRoute): string {
+  const { name, identity } = route;
+  return identity?.wrong ? `${name} with ${identity.name} (${identity.wrong.join(", ")})` : routeHeadline(route);
 }
 
 /** The lowest is the worst. Among serious damages, and among the others, one that needs an injected fault comes last. */

@@ -1,4 +1,5 @@
 /** Brings a file of known failures up to date with a run. What that run did not test stays in the file. */
+import { routesToday, withRenames } from "./known-renames.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import { fixedPartsOf, knownFileOf } from "./known.ts";
 import { isTestedIn } from "./known-defects.ts";
@@ -16,10 +17,11 @@ export interface UpdatedKnown {
 
 /** `reports`: those of all parts. `others`: further files that the target names, whose entries are not repeated. */
 export function updatedKnown(
-  old: KnownFile | undefined,
+  saved: KnownFile | undefined,
   reports: readonly Report[],
   others: readonly KnownFile[] = [],
 ): UpdatedKnown {
+  const [old] = withRenames(saved ? [saved] : [], reports.flatMap(routesToday)).files;
   const now = knownFileOf(reports);
   const entries = (old?.failures ?? []).flatMap((one) => one.scenarios.map((id) => ({ ...one, scenarios: [id] })));
   const testersOf = (entry: KnownFailure) => reports.filter((report) => isTestedBy(report, entry));
@@ -50,6 +52,7 @@ export function updatedKnown(
     file: {
       ...file,
       ...(file.tried && { tried: Object.fromEntries(tried) }),
+      ...(file.routes && { routes: { ...file.routes, ...now.routes } }),
       inconclusive: { scenarios: scenarios.filter((id) => !isDecided(id)), reasons },
     },
     fixed,

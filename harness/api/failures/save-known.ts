@@ -1,4 +1,6 @@
 /** `idemproof known --save`: writes the failures of a run beside its target file, and names them in that file. */
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { failedTrialText } from "../../report/reported-route.ts";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -26,13 +28,16 @@ export async function saveKnown(reports: readonly Report[]): Promise<readonly st
   const isNeeded = old !== undefined || target.file.known !== undefined || file.failures.length > 0;
   if (!isNeeded) return ["the run has no failure, so nothing was saved"];
   await write(path, knownFileText(file));
+  // Count as the reports do. One failure may need an entry for each of its routes and trials.
+  const causes = reports.flatMap(toldCauses).filter(({ isAdvice }) => !isAdvice);
   return [
-    ...file.failures
-      .filter((one) => !untested.some((then) => nameOf(then) === nameOf(one)))
-      .map((one) => `known: ${nameOf(one)}`),
+    ...causes.map(({ lead, scenarios }) => {
+      const { route, invariant, operation } = lead;
+      return `known: ${route ? failedTrialText(route) : nameOf({ invariant, operation, scenarios: [...scenarios] })}`;
+    }),
     ...new Set(untested.map((one) => `kept, because the run did not test it: ${nameOf(one)}`)),
     ...new Set(fixed.map((one) => `removed, because it is fixed: ${nameOf(one)}`)),
-    `wrote ${counted(file.failures.length, "known failure")} to ${path}`,
+    `wrote ${counted(causes.length, "known failure")} to ${path}${untested.length > 0 ? ", beside the entries that were kept" : ""}`,
     ...(target.file.known === undefined ? [await addKey(target)] : []),
     ...undecidedLines(reports, [file, ...others]),
   ];

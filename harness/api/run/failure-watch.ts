@@ -3,6 +3,8 @@
  * it then ends the run. The verdict still comes from the whole history alone.
  */
 
+import { withRenames } from "../../report/known-renames.ts";
+import { tablesWrittenBy } from "../../journeys/report/reported-trials.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
@@ -17,7 +19,7 @@ import type { Event, StageName } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
-import { isRouteGroup } from "../../model/run/route-group.ts";
+import { isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
 import { excerpt, type Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { isCertainlyNew } from "../../report/known.ts";
@@ -25,7 +27,7 @@ import type { RouteViolation } from "../../report/known-defects.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { isNewOnRoute } from "../../report/known-routes.ts";
 import { unknownIn } from "../../report/known-trials.ts";
-import { routeHeadline } from "../../report/reported-route.ts";
+import { failedTrialText } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { readInterim } from "../../runner/interim-reading.ts";
 import type { Progress } from "../../runner/progress.ts";
@@ -126,7 +128,7 @@ export class FailureWatch implements ScenarioWatch {
   }
 
   /** A second play has confirmed the failure, so it is certain. Each route is named once. */
-  #failRoute(id: string, group: RelatedGroup): void {
+  #failRoute(id: string, group: RouteGroup): void {
     const { known = [], bail } = this.#choices;
     for (const finding of this.#judgeGroup(id, group)?.findings ?? []) {
       const { invariant, verdict, history } = finding;
@@ -139,9 +141,11 @@ export class FailureWatch implements ScenarioWatch {
         const isTold = others.some(
           (one) => one.route && this.#failed.has(one.route.name) && followsFromRace(route, one.route),
         );
-        if (isTold || !isNewOnRoute(found, known, others)) continue;
+        const today = { route: route.name, writes: tablesWrittenBy(group), failed: route.identity ? [route.identity] : [] };
+        if (isTold || !isNewOnRoute(found, withRenames(known, [today]).files, others)) continue;
         this.#failed.add(route.name);
-        this.#progress.failure?.(routeHeadline(route));
+        // Later trials may change the headline of the route, so name only what is settled.
+        this.#progress.failure?.(failedTrialText(route));
         if (bail) this.#bail.abort();
       }
     }

@@ -9,7 +9,7 @@ import { storiesOf } from "../../report/failures/make-story.ts";
 import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
-import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { markdownSummary } from "../../report/reporters/markdown/markdown.ts";
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 import { hasColor } from "../../terminal/color.ts";
@@ -66,7 +66,7 @@ export async function writeReports(
 
 /** Does nothing outside GitHub Actions. */
 export async function showOnGitHub(report: Report): Promise<void> {
-  await writeJobSummary(markdownReport(report));
+  await writeJobSummary(markdownSummary(report));
   annotate(report);
 }
 

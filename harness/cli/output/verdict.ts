@@ -4,7 +4,7 @@ import { PAGE } from "../../api/reports/save-reports.ts";
 import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/run/whole-run.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";
-import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { markdownSummary } from "../../report/reporters/markdown/markdown.ts";
 import { exploredReport } from "../../report/reporters/terminal/explored.ts";
 import { expectSignal } from "../../terminal/interruption.ts";
 import { writeJobSummary } from "./job-summary.ts";
@@ -27,7 +27,7 @@ export async function showVerdict(whole: WholeRun, showing: Showing): Promise<vo
   // From here on, a signal would make the exit code contradict the last line.
   expectSignal();
   if (directory === null) return;
-  await writeJobSummary(markdownReport(whole.report));
+  await writeJobSummary(markdownSummary(whole.report));
   if (open) await openPage(join(directory, PAGE));
 }
 

@@ -7,8 +7,12 @@ import { readVariables } from "../project/settings/read-variables.ts";
 
 /** For one start of the service. */
 export function rateLimitOf(files: ProjectFiles): RateLimit {
+  return new RateLimit((line) => process.stderr.write(`${line}\n`), rateLimitVariables(files));
+}
+
+export function rateLimitVariables(files: ProjectFiles): string[] {
   const names = readVariables(files)
     .map(({ name }) => name)
-    .filter((name) => /RATE_?LIMIT|THROTTL/.test(upperName(name)));
-  return new RateLimit((line) => process.stderr.write(`${line}\n`), [...new Set(names)]);
+    .filter((name) => /RATE_?LIMIT|THROTTL|MAX_REQUESTS|REQUESTS_PER/.test(upperName(name)));
+  return [...new Set(names)];
 }

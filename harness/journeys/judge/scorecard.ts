@@ -3,6 +3,7 @@
  * passed, and no coverage gap blocks it. An undecided cell keeps the run from passing.
  */
 
+import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import { olderMissedSituation } from "../../model/run/older-files.ts";
@@ -16,7 +17,7 @@ import {
   SITUATION_IDS,
   type SituationId,
 } from "../../model/run/scorecard.ts";
-import { missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
+import { type MissedGap, missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
 import { cleanOf } from "./right-ends.ts";
 import { promisesOnce } from "./roles/roles.ts";
@@ -34,6 +35,9 @@ const UNFINISHED = "the run ended before its last trial. The scorecard says whic
 interface Evidence extends TrialResult {
   readonly situation: SituationId;
   readonly trial?: CellTrial;
+  readonly played?: RouteTrial;
+  /** The trial that could not be played. */
+  readonly missed?: TrialIdentity | undefined;
   /** The other route that took part in the trial, if any. */
   readonly partner?: string | undefined;
 }
@@ -57,10 +61,15 @@ export function racesWith(group: RouteGroup, other: string): readonly CellTrial[
   return evidenceOf(group).flatMap(({ partner, trial }) => (partner === other && trial) || []);
 }
 
-/** Lists the reasons besides failures and questions why the route cannot pass. A known-failures file does not excuse them. */
+/** Lists the trials and gaps that are undecided, apart from open questions. */
+export function undecidedIn(group: RouteGroup): readonly Evidence[] {
+  return evidenceOf(group).filter(({ state, isAsked }) => state === "undecided" && !isAsked);
+}
+
+/** Lists the reasons besides failures and questions why the route cannot pass. */
 export function routeObstacles(group: RouteGroup): readonly string[] {
   const { name, obstacles, facts } = group;
-  const open = evidenceOf(group).filter(({ state, isAsked }) => state === "undecided" && !isAsked);
+  const open = undecidedIn(group);
   const firsts = SITUATION_IDS.flatMap((situation) => open.find((one) => one.situation === situation)?.reason ?? []);
   const accept = `To accept that, add \`${routeLineOf(group, "untested")}\``;
   if (facts.notTested !== undefined && facts.answer !== "untested")
@@ -90,6 +99,7 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   const statuses = trial.end.responses.map(({ status }) => status || "none").join(", ");
   return {
     ...result,
+    played: trial,
     situation: situationOfTrial(group, trial),
     partner: trial.sent.map((one) => group.facts.requests?.[one]?.route).find((one) => one !== group.facts.route),
     trial: {
@@ -100,9 +110,9 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   };
 }
 
-function ofGap({ situation, kind, reason, trial }: CellGap, hasTrial: boolean): Evidence {
+function ofGap({ situation, kind, reason, trial, identity: missed, isRateLimited }: MissedGap, hasTrial: boolean): Evidence {
   const state = kind !== "partial" ? kind : hasTrial ? "pass" : "limit";
-  return { situation, state, reason, ...(trial && { trial: { name: plainRequests(trial), result: "not-reached" } }) };
+  return { situation, state, reason, missed, isRateLimited, ...(trial && { trial: { name: plainRequests(trial), result: "not-reached" } }) };
 }
 
 /** Lists the route's coverage gaps, including those that earlier releases stored in `missedTrials` and `notTested`. */
@@ -129,7 +139,7 @@ function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evid
   const retries = played.filter((one) => one.situation === situation);
   const isUnconfirmed = retries.length > 0 && retries.every(({ state }) => state === "pass");
   if (twice && isUnconfirmed && routeJudge.runsAgain(group, twice))
-    return [{ situation, state: "undecided", reason: "one repeat ran again, and further repeats did not" }];
+    return [{ situation, state: "undecided", reason: "one repeat ran again, and further repeats did not", missed: retries[0]?.played?.end.identity }];
   if (effect === "runs-again") return [{ situation, state: "limit", reason: "a repeat runs again, as a new request" }];
   return effect === "server-error" ? [{ situation, state: "limit", reason: "a repeat gets a server error" }] : [];
 }

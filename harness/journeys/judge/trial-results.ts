@@ -3,6 +3,7 @@
  * A run that looked wrong is never dropped without an explanation.
  */
 
+import { type MissedGap, RATE_LIMITED } from "../../model/run/trial-situation.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { CellState } from "../../model/run/scorecard.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -17,6 +18,7 @@ export interface TrialResult {
   readonly reason?: string;
   /** Set if the report asks the user about this trial. The open question already keeps the run from passing. */
   readonly isAsked?: true;
+  readonly isRateLimited?: boolean | undefined;
 }
 
 /** Returns the result of each trial. If a trial was rerun for confirmation, the rerun normally replaces the first run. */
@@ -24,7 +26,7 @@ export function trialResults(group: RouteGroup): readonly (readonly [RouteTrial,
   const counted = new Map(countedTrials(group));
   return group.trials.flatMap((trial) => {
     const result = trial.kind === "clean" ? undefined : resultOf(group, trial, counted);
-    return result ? [[trial, result] as const] : [];
+    return result ? [[trial, withRateLimit(group, trial, result)] as const] : [];
   });
 }
 
@@ -33,6 +35,20 @@ export function findingInWords(assessment: Assessment): string {
   const worst = assessment.differences.find(({ level }) => level === levelOf(assessment));
   if (worst === undefined) return assessment.response?.actual ?? "";
   return differenceInWords(worst.difference) + (worst.level === "note" ? `: ${worst.because}` : "");
+}
+
+/** Names the rate limit of the service, if it has left a trial undecided or has refused all its requests. */
+function withRateLimit({ trials, facts }: RouteGroup, trial: RouteTrial, result: TrialResult): TrialResult {
+  // A service may pass on the 429 of its provider, or reject each duplicate with that status.
+  if (trial.fault?.form === "throttle" || facts.repeat?.status === 429 || result.isAsked) return result;
+  const isRefused = ({ status }: { readonly status: number }): boolean => status === 429;
+  const { responses } = trial.end;
+  if (result.state === "pass" && responses.length > 0 && responses.every(isRefused)) return { ...result, reason: RATE_LIMITED };
+  const isRateLimited =
+    result.state === "undecided" &&
+    (trials.some(({ words, end }) => words === trial.words && end.responses.some(isRefused)) ||
+      facts.gaps?.some((gap: MissedGap) => gap.trial === trial.words && gap.isRateLimited));
+  return isRateLimited ? { ...result, isRateLimited, reason: `${result.reason}: ${RATE_LIMITED}` } : result;
 }
 
 function resultOf(

@@ -97,7 +97,9 @@ export class RouteRun {
   }
 
   noteMissed(plan: TrialPlan): void {
-    this.gaps.push(missedGap(this.player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets)));
+    const { player } = this;
+    const facts = { identity: player.named(plan).identity, isRateLimited: player.wasRateLimited };
+    this.gaps.push(missedGap(player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets), facts));
   }
 
   /** Marks a trial as having looked wrong only because of a delayed write from another trial. */

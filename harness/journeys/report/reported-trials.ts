@@ -1,8 +1,9 @@
 /** Lists the trials of a route under the names that known-failures files use. */
 
+import { undecidedIn } from "../judge/scorecard.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
-import type { ReportedTrial } from "../../report/reported-route.ts";
+import type { ReportedRoute, ReportedTrial } from "../../report/reported-route.ts";
 import type { Assessment } from "../judge/assessment.ts";
 import { writesOnce } from "../judge/right-ends.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
@@ -13,6 +14,22 @@ export function reportedTrialsOf(group: RouteGroup): ReportedTrial[] {
     ([trial, assessment]) =>
       (trial.end.isUnconfirmed ? wrongTrialOf(group, trial, assessment) : trial.end.identity) ?? [],
   );
+}
+
+/** Lists everything that is undecided on the route, with its trial if a known failure could explain it. */
+export function doubtsOf(group: RouteGroup): NonNullable<ReportedRoute["doubts"]> {
+  return undecidedIn(group).map(({ reason = "", played, missed, isRateLimited }) => {
+    const assessment = played && assessmentsOf(group).get(played);
+    const seen = played && assessment && wrongTrialOf(group, played, assessment);
+    const trial = seen?.wrong ? seen : missed;
+    return { reason, ...(trial && { trial }), ...(isRateLimited && { isRateLimited }) };
+  });
+}
+
+/** Lists the tables and kinds of keys that any run of the route has changed. */
+export function tablesWrittenBy({ trials }: RouteGroup): string[] {
+  const changes = trials.flatMap(({ end }) => end.changes).filter(({ kind }) => kind !== "call");
+  return [...new Set(changes.map(({ place }) => place))].sort();
 }
 
 /** Returns the trial's stable name and what it got wrong. Undefined for old histories, which store no such name. */

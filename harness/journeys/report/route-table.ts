@@ -14,7 +14,7 @@ import { recordsOfRepeat, routeNotes } from "../judge/route-notes.ts";
 import { maskedIn, rolesIn } from "../judge/route-roles.ts";
 import { cellsOf, racesWith, routeObstacles } from "../judge/scorecard.ts";
 import { withKeyChecks } from "./key-results.ts";
-import { reportedTrialsOf } from "./reported-trials.ts";
+import { doubtsOf, reportedTrialsOf, tablesWrittenBy } from "./reported-trials.ts";
 
 export function routeRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
   const groups = routeGroupsIn(judgement.history.scenarios);
@@ -66,6 +66,8 @@ function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): R
     operations: [group.name],
     ...routeNotes(group),
     obstacles: [...routeObstacles(group)],
+    doubts: doubtsOf(group),
+    writes: tablesWrittenBy(group),
     roles: [...rolesIn(group)],
     trials: reportedTrialsOf(group),
     notCompared: maskedIn(group).map(({ name }) => name),

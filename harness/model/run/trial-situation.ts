@@ -3,7 +3,7 @@
 import { keyUseIn } from "./key-use.ts";
 import type { RouteGroup, RouteTrial } from "./route-group.ts";
 import type { CellGap, SituationId } from "./scorecard.ts";
-import type { TrialFamily } from "./trial-identity.ts";
+import type { TrialFamily, TrialIdentity } from "./trial-identity.ts";
 
 const OF_FAMILIES: Readonly<Record<TrialFamily, SituationId>> = {
   repeat: "retry",
@@ -35,9 +35,20 @@ export function situationOfTrial(group: RouteGroup, trial: RouteTrial): Situatio
   return situation ?? situationOfFamily(identity?.family ?? olderFamily(group, trial), trial.fault?.id === "kill");
 }
 
-export function missedGap(situation: SituationId, trial: string): CellGap {
-  const reason = `not reached: ${trial}. Let the service take the same steps each time, and poll at least once a second`;
-  return { situation, kind: "undecided", reason, trial };
+export const RATE_LIMITED =
+  "the service's own rate limit refused requests with 429. Raise that limit or switch it off in start.env";
+
+/** The gap of a trial that could not be played. Older histories lack these fields. */
+export interface MissedGap extends CellGap {
+  readonly identity?: TrialIdentity;
+  readonly isRateLimited?: boolean;
+}
+
+export function missedGap(situation: SituationId, trial: string, facts: Omit<MissedGap, keyof CellGap> = {}): MissedGap {
+  const reason = facts.isRateLimited
+    ? RATE_LIMITED
+    : `not reached: ${trial}. Let the service take the same steps each time, and poll at least once a second`;
+  return { situation, kind: "undecided", reason, trial, ...facts };
 }
 
 function olderFamily(group: RouteGroup, trial: RouteTrial): TrialFamily {

@@ -65,7 +65,8 @@ export function routeRows(report: Report): readonly RouteRow[] {
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // A known failure must not hide a new one on its route.
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;
-    const state = result === "fail" && isAllKnown(report, one) ? "known" : result;
+    const isUnconfirmed = result === "inconclusive" && report.known?.result === "pass" && one.obstacles !== undefined;
+    const state = isUnconfirmed || (result === "fail" && isAllKnown(report, one)) ? "known" : result;
     const ofRepeat = repeat && repeatInWords(repeat, status);
     const text = [ofRepeat?.words, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
     const mark = state === "pass" && isUnsafe ? "skip" : state;

@@ -1,5 +1,6 @@
 /** The scorecard as every format shows it: a mark in each cell, and one numbered footnote for each reason. */
 
+import { cellsOfViolation, violationsOn } from "../failure-cells.ts";
 import {
   type CellState,
   type CellTrial,
@@ -74,7 +75,7 @@ export function scorecardOf(report: Report, isWhole = false): Scorecard {
     cause.isKnown ? [] : (cause.lead.route?.problem ?? cause.title),
   );
   const rows = routes.map((row): ScoreRow => {
-    const mark = inRun(row.mark, report);
+    const mark = isBlocking(row, report) ? "inconclusive" : inRun(row.mark, report);
     if (row.cells.length === 0) return { ...row, mark, cells: [] };
     const footnote = numberOf(reasonOfRow(row, headlines, report));
     const cells = ids.map((situation): ShownCell => {
@@ -132,26 +133,36 @@ function inRun<Given extends Mark>(mark: Given, report: Report): Given | "skip" 
   return (mark === "inconclusive" || mark === "fail") && result === "pass" ? "skip" : mark;
 }
 
-function markOf({ state, trials }: ScoreCell, row: RouteRow, report: Report): Mark {
+/** A known failure decides the state of its cell, and so can hide the undecided trial that keeps the run from passing. */
+function isBlocking({ route, state }: RouteRow, report: Report): boolean {
+  const hasObstacle = report.routes?.some((one) => one.route === route && one.obstacles) ?? false;
+  return state === "known" && hasObstacle && resultOf(report) === "inconclusive";
+}
+
+function markOf({ situation, state, trials, reason }: ScoreCell, row: RouteRow, report: Report): Mark {
   const failed = trials.filter(({ result }) => result === "failed");
   if (state === "limit" && failed.length > 0 && report.failsOnLimits) return "fail";
+  const isUnconfirmed = report.known?.untested?.some((one) => one.route === row.route && one.trial && one.reason === reason);
+  if (state === "undecided" && isUnconfirmed && resultOf(report) !== "inconclusive") return "known";
   if (state !== "fail" || report.known === undefined) return inRun(CELL_MARKS[state], report);
   const isAllKnown =
     report.known.new.length === 0 ||
     row.state === "known" ||
-    (failed.length > 0 && failed.every((one) => isKnownTrial(one, row, report)));
+    isKnownCell(situation, row, report) ||
+    (failed.length > 0 && failed.every((one) => isKnownTrial(one, report)));
   return isAllKnown ? "known" : inRun("fail", report);
 }
 
+/** Whether a known failure of a journey explains the cell, and no new one has its trial there. */
+function isKnownCell(situation: SituationId, { route }: RouteRow, report: Report): boolean {
+  const all = violationsOn(report, route).map((one) => ({ isOld: isKnown(report, one), cells: cellsOfViolation(report, one) }));
+  return all.some(({ isOld, cells }) => isOld && cells.includes(situation)) && all.every(({ isOld, cells }) => isOld || cells[0] !== situation);
+}
+
 /** A trial of an operation has the name of its scenario. */
-function isKnownTrial({ name }: CellTrial, row: RouteRow, report: Report): boolean {
+function isKnownTrial({ name }: CellTrial, { scenarios, known }: Report): boolean {
   const isNamed = (id: string): boolean => splitId(id)[1] === name;
-  if (report.scenarios.some(({ id }) => isNamed(id)))
-    return !report.known?.new.some(({ scenario }) => isNamed(scenario));
-  const own = report.invariants
-    .flatMap(({ violations }) => violations)
-    .filter(({ route }) => route?.name === row.route && [route.trial, route.identity?.name].includes(name));
-  return own.length > 0 && own.every((one) => isKnown(report, one));
+  return scenarios.some(({ id }) => isNamed(id)) && !known?.new.some(({ scenario }) => isNamed(scenario));
 }
 
 /** A failure has its headline, and what cannot occur needs no excuse. */
@@ -183,7 +194,7 @@ function rowOfRun(rows: readonly ScoreRow[], report: Report): readonly ScoreRow[
     {
       route: "the whole run",
       mark,
-      text: `${MEANINGS[mark]}, and no single route is the cause`,
+      text: `${MEANINGS[mark]}, for a reason that no cell shows`,
       repeat: undefined,
       cells: [],
     },

@@ -3,6 +3,7 @@
  * to check that restoring the checkpoint still works.
  */
 
+import { RATE_LIMITED } from "../../../model/run/trial-situation.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 
@@ -16,6 +17,7 @@ export async function control(plays: CleanPlays, recover?: () => Promise<boolean
   const expired = expiredTokenIn(plays.main.request);
   if (expired !== undefined) throw new ControlLost(expired);
   target.isRestartUseless ||= !(await plays.control({ restarts: true }));
+  if (target.isRestartUseless && plays.lastControl?.hasMetRateLimit) throw new ControlLost(RATE_LIMITED);
   if (target.isRestartUseless)
     throw new ControlLost("a clean play no longer equals the recording, also after a restart");
   target.hasMemory = true;

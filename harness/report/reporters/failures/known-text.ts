@@ -1,4 +1,6 @@
 /** What a comparison with earlier reports (`--known`) found, one line for each fact. */
+import { fewNames } from "../few-names.ts";
+import { toldCauses } from "./told-causes.ts";
 import { grouped } from "../../../core/grouped.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -24,26 +26,57 @@ export function stateOf(
   return verdict === "fail" && known?.new.every((defect) => defect[kind] !== id) ? "known" : verdict;
 }
 
-export function knownLines({ known, verdict, scenarios }: Report): readonly string[] {
+/** A view that lacks room shows this many changes of each kind. */
+export const CHANGES_SHOWN_MAX = 4;
+
+/** Such as `no new failure, 6 known failures`. Failures are counted by their causes. */
+export function failureCounts(report: Report): string {
+  const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
+  const known = causes.filter(({ isKnown }) => isKnown).length;
+  // A report lists only the first violations of an invariant, and the new one may be a later one.
+  const fresh = Math.max(causes.length - known, Math.sign(report.known?.new.length ?? 0));
+  const counts = [fresh === 0 ? "no new failure" : counted(fresh, "new failure"), known > 0 && counted(known, "known failure")];
+  return counts.filter(Boolean).join(", ");
+}
+
+/** What is new, fixed, or newly untested. Every view of a run with known failures begins with these lines. */
+export function knownLines({ known, verdict, scenarios }: Report, eachMax = Infinity): readonly string[] {
   if (known === undefined) return [];
-  const fixed = known.fixed.map((one) => `fixed: ${named(one)}`);
-  const again = fixed.length === 0 ? [] : ["run `idemproof known --save`, so that a run fails if they come back"];
-  if (verdict !== "fail") return [...fixed, ...again];
-  if (known.new.length === 0)
-    return [...(known.isCoarse ? [COARSE] : []), ...fixed, ...again, "every violation is in the known reports"];
+  const fresh = verdict === "fail" ? newLines(known) : [];
+  const lists = {
+    new: fresh,
+    fixed: known.fixed.map(named),
+    "newly untested": untestedLines(known),
+    "known, but not confirmed": (known.untested ?? []).flatMap(({ route, trial, reason }) => (trial ? `${route} with ${trial}: ${reason}` : [])),
+    "known, in a renamed table": (known.renamed ?? []).map(({ route, from, to }) => `${route} writes ${to} instead of ${from}`),
+  };
+  const changes = Object.entries(lists).flatMap(([label, all]) => {
+    const shown = all.length > eachMax ? [...all.slice(0, eachMax - 1), `${all.length - eachMax + 1} more, in report.html`] : all;
+    return shown.map((line) => `${label}: ${line}`);
+  });
+  if (fresh.length > 0) return [...changes, ...(isKnownElsewhere(known, scenarios) ? [PERHAPS_KNOWN] : [])];
   return [
-    ...newLines(known),
-    ...fixed,
-    `${counted(newLines(known).length, "violation")} not in the known reports`,
-    ...(isKnownElsewhere(known, scenarios) ? [PERHAPS_KNOWN] : []),
+    ...(known.isCoarse ? [COARSE] : []),
+    ...changes,
+    ...(known.fixed.length > 0 ? ["run `idemproof known --save`, so that a run fails if the fixed ones come back"] : []),
+    ...(verdict === "fail" ? ["nothing new: every violation is in the known reports"] : []),
   ];
+}
+
+/** One for each reason. */
+function untestedLines({ untested = [] }: Known): readonly string[] {
+  const lost = untested.filter(({ trial }) => trial === undefined);
+  return [...grouped(lost, ({ reason }) => reason)].map(([reason, all]) => {
+    const routes = all.map(({ route, cells }) => (cells.length === 0 ? route : `${route} (${cells.join(", ")})`));
+    return `${fewNames(routes)}: ${reason}`;
+  });
 }
 
 /** One for each trial, with all that is new in it. */
 function newLines(known: Known): readonly string[] {
   const trials = grouped(known.new, (one) => (one.trial === undefined ? one : `${one.operation} ${one.trial}`));
   return [...trials.values()].map(
-    (all) => `new: ${named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") })}`,
+    (all) => named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") }),
   );
 }
 

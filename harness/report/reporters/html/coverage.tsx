@@ -2,7 +2,6 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { knownLines } from "../failures/known-text.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
@@ -56,7 +55,7 @@ export function Remarks({ report, isGapShown }: { report: Report; isGapShown?: b
     (note) => `Note: ${note}`,
   );
   return (
-    <Facts facts={[...partsLines(report).map(sentence), ...knownLines(report), ...remarks.map(remarkText), ...notes]} />
+    <Facts facts={[...partsLines(report).map(sentence), ...remarks.map(remarkText), ...notes]} />
   );
 }
 

@@ -1,5 +1,8 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 
+import { Changes } from "./changes.tsx";
+import { counted } from "../counted.ts";
+import { failureCounts } from "../failures/known-text.ts";
 import type { Story } from "../../failures/story.ts";
 import type { Report } from "../../report.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
@@ -42,10 +45,10 @@ function pageOf({ report, stories }: PageProps): string {
     const story = stories.find(({ violation }) => violation === cause.lead.id) ?? null;
     return { cause, story, headline: headlineOf(shownFailure(cause), story) };
   });
-  const { verdict, shard } = report;
+  const { verdict, shard, known } = report;
   const title =
-    causes[0]?.headline ?? (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
-  const [worst, ...others] = causes.map(({ cause, story }, index) => {
+    (known && causes[0] ? failureCounts(report) : causes[0]?.headline) ?? (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
+  const sections = causes.map(({ cause, story }, index) => {
     const following = causes[index + 1];
     const next = following && {
       id: following.cause.lead.id,
@@ -57,18 +60,21 @@ function pageOf({ report, stories }: PageProps): string {
         cause={cause}
         story={story}
         report={report}
-        isFirst={index === 0}
+        isFirst={index === 0 && known === undefined}
         next={next ?? null}
       />
     );
   });
+  const accepted = sections.filter((_, index) => causes[index]?.cause.isKnown && !causes[index].cause.isAdvice);
+  const [worst, ...others] = sections.filter((one) => !accepted.includes(one));
   return documentOf(
     `${title} · ${report.target}`,
     <>
       <Top report={report} />
       <main>
-        {worst ?? <VerdictSection report={report} />}
-        {worst && report.starts === undefined && (
+        {causes.length === 0 ? <VerdictSection report={report} /> : known && <Changes report={report} />}
+        {worst}
+        {causes.length > 0 && report.starts === undefined && (
           <section id="scorecard" aria-labelledby="scorecard-says">
             <h2 id="scorecard-says">Scorecard</h2>
             <Reasons report={report} />
@@ -78,6 +84,14 @@ function pageOf({ report, stories }: PageProps): string {
         )}
         <Fit report={report} />
         {others}
+        {accepted.length > 0 && (
+          <section id="known" aria-label="Known failures">
+            <details>
+              <summary>{`! ${counted(accepted.length, "known failure")}`}</summary>
+              {accepted}
+            </details>
+          </section>
+        )}
         <Limits report={report} />
         <Checked report={report} />
       </main>

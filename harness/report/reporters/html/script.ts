@@ -27,7 +27,8 @@ addEventListener("keydown", (event) => {
 const openAddressed = () => {
   const target = location.hash.length > 1 && document.getElementById(decodeURIComponent(location.hash.slice(1)));
   const fold = target && target.closest("details");
-  if (fold) { fold.open = true; target.hidden = false; target.scrollIntoView(); }
+  for (let one = fold; one; one = one.parentElement.closest("details")) one.open = true;
+  if (fold) { target.hidden = false; target.scrollIntoView(); }
 };
 addEventListener("hashchange", openAddressed);
 openAddressed();

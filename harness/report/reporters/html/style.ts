@@ -50,6 +50,7 @@ h1, h2, p, dd, td { overflow-wrap: break-word; }
 .verdict.inconclusive svg, .verdict.skip svg { fill: var(--fault); }
 main > section { padding-block: 40px; border-top: 1px solid var(--line); }
 main > section.first { border: 0; padding-block: 26px 28px; }
+#known section { padding-block: 28px; }
 section > h2 + p { color: var(--soft); max-width: 110ch; margin-top: 2px; }
 /* What broke, beside what was promised. */
 .head { display: grid; grid-template-columns: minmax(0, 1fr) fit-content(400px); gap: 20px 56px; align-items: start; }

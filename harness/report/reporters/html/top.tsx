@@ -3,7 +3,7 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { resultOf } from "../failures/known-text.ts";
+import { failureCounts, resultOf } from "../failures/known-text.ts";
 import { toldCauses } from "../failures/told-causes.ts";
 
 const VERDICTS = { pass: "Passed", fail: "Failed", inconclusive: "Inconclusive", skip: "Nothing checked" };
@@ -35,7 +35,7 @@ export function Top({ report }: { report: Report }): VNode {
         <span class="name">{target}</span>
         <nav aria-label="In this report">
           {first && (
-            <a href={`#${first.lead.id}`}>{counted(causes.length, first.isKnown ? "known problem" : "problem")}</a>
+            <a href={`#${first.lead.id}`}>{report.known ? failureCounts(report) : counted(causes.length, "problem")}</a>
           )}
           {first && report.routes && <a href="#scorecard">Scorecard</a>}
           <a href="#checked">{first ? "What was tested" : "All checks"}</a>

@@ -1,5 +1,6 @@
 /** The first screen of a run without a failure: what the run proves, and what it leaves open. */
 
+import { knownLines, resultOf } from "../failures/known-text.ts";
 import type { VNode } from "preact";
 import { isJourneyRun, isKeylessRun } from "../../parts/report-parts.ts";
 import { shardFinding } from "../../parts/shard-report.ts";
@@ -10,7 +11,7 @@ import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";
 import { routeCounts } from "../route-rows.ts";
 import { watchedText } from "../watched-text.ts";
-import { Remarks } from "./coverage.tsx";
+import { Facts, Remarks } from "./coverage.tsx";
 import { Keys } from "./keys.tsx";
 import { Routes } from "./routes.tsx";
 import { Questions, Reasons } from "./summary.tsx";
@@ -20,6 +21,7 @@ export function VerdictSection({ report }: { report: Report }): VNode {
   return (
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
+      <Facts facts={knownLines(report).map(sentence)} />
       <p class="lead">{`${leadOf(report)} ${sentence(watchedText(report))}.`}</p>
       <Reasons report={report} />
       <Questions report={report} />
@@ -35,6 +37,7 @@ function headlineOf(report: Report): string {
   const { verdict, ending, summary, limits = [] } = report;
   const { counts, reason } = report.reconciliation;
   if (ending === "interrupted") return "The run was interrupted, so a part was not checked";
+  if (verdict === "inconclusive" && resultOf(report) === "pass") return "No new failure";
   if (verdict === "inconclusive") return "This run cannot tell whether every promise is kept";
   if (verdict === "skip") return "Nothing was checked";
   if (report.shard) return `Shard ${shardFinding(report.shard, report)}. Only the merge gives the verdict`;

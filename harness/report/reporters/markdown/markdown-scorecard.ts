@@ -4,13 +4,13 @@ import type { Report } from "../../report.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { KEY_HEADINGS, keyRows } from "../key-table.ts";
 import { testedLines } from "../route-rows.ts";
-import { MEANINGS, scorecardOf, withoutScorecard } from "../scorecard.ts";
+import { MEANINGS, type Scorecard, withoutScorecard } from "../scorecard.ts";
 import { cell } from "./markdown-cell.ts";
 
 export const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖", impossible: "·" };
 
-export function scorecardMarkdown(report: Report): readonly string[] {
-  const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
+export function scorecardMarkdown(report: Report, card: Scorecard): readonly string[] {
+  const { columns, rows, folded, footnotes, legend } = card;
   const blank = columns.map(() => "");
   const grid = [
     ["Route", ...columns.map(({ title }) => title), "A repeat"],
@@ -25,15 +25,18 @@ export function scorecardMarkdown(report: Report): readonly string[] {
       ? []
       : [[`${MARKS.skip} ${cell(folded)}`, ...blank, "not tested. The HTML and JSON reports list all"]]),
   ];
-  const keys = keyRows(report).map((row) => row.map(cell));
   return [
     withoutScorecard(report).map((line) => `${sentence(line)}.`),
     testedLines(report),
     rows.length === 0 ? [] : grid.map(tableRow),
     legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${MEANINGS[one]}`).join(", ")],
     footnotes.map((text, index) => `${index + 1}. ${cell(text)}`),
-    keys.length === 0 ? [] : [KEY_HEADINGS.map(sentence), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow),
   ].flatMap((block) => (block.length === 0 ? [] : [...block, ""]));
+}
+
+export function keysMarkdown(report: Report): readonly string[] {
+  const keys = keyRows(report).map((row) => row.map(cell));
+  return keys.length === 0 ? [] : [...[KEY_HEADINGS.map(sentence), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow), ""];
 }
 
 function raised(footnote: number | undefined): string {

@@ -1,13 +1,14 @@
 /** The report for pull requests and job summaries. */
 
+import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { contractText } from "../../contract-text.ts";
 import { hasContract, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
+import { CHANGES_SHOWN_MAX, failureCounts, knownLines, resultOf, stateOf } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
-import { limitText, partPrefix, permitText, sentence, toldCauses } from "../failures/told-causes.ts";
+import { limitText, partPrefix, permitText, sentence, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { FIT_TITLE, fitRows } from "../fit-rows.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
@@ -24,25 +25,74 @@ import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
-import { MARKS, scorecardMarkdown } from "./markdown-scorecard.ts";
+import { keysMarkdown, MARKS, scorecardMarkdown } from "./markdown-scorecard.ts";
 import { proofMarkdown } from "./proof-markdown.ts";
 
+/** The summary of a pass shows this many warnings and open questions. */
+const REMARKS_SHOWN_MAX = 4;
+/** The lines that follow the summary of a pass: two closed folds, or the pointer to report.md. */
+const FOLD_LINES = 4;
+
+/** A pass shows its summary, and folds the rest. Known failures are always folded. */
 export function markdownReport(given: Report): string {
   const report = printable(given);
+  const causes = toldCauses(report);
+  const known = causes.filter(({ isKnown, isAdvice }) => isKnown && !isAdvice);
+  const others = causes.filter((one) => !known.includes(one)).flatMap(causeSection);
+  const rest = [...details(report), ...others, ...limits(report)];
   const lines = [
-    titleOf(report),
-    "",
+    ...(resultOf(report) === "pass" ? [...passSummary(report), ...folded("All results", rest)] : [...head(report), ...rest]),
+    ...folded(`${MARKS.known} ${counted(known.length, "known failure")}`, known.flatMap(causeSection)),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+/** For the page of a CI job. A pass leaves out what report.md folds. */
+export function markdownSummary(report: Report): string {
+  if (resultOf(report) !== "pass") return markdownReport(report);
+  return `${[...passSummary(printable(report)), "All results are in report.md and report.html.", ""].join("\n")}\n`;
+}
+
+function folded(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [`<details><summary>${title}</summary>`, "", ...lines, "</details>", ""];
+}
+
+function listed(lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [...lines.map((line) => `- ${cell(line)}`), ""];
+}
+
+function head(report: Report, changesMax?: number): readonly string[] {
+  const counts = report.known ? [`**${sentence(failureCounts(report))}.**`, ""] : [];
+  return [titleOf(report), "", ...counts, ...listed(knownLines(report, changesMax))];
+}
+
+function passSummary(report: Report): readonly string[] {
+  const remarks = [
+    ...questionsOf(report).map(({ message }) => `question: ${message}`),
+    ...(report.limits ?? []).map((limit) => `documented limit: ${limitText(limit)}`),
+    ...remarksOf(report).map(remarkText),
+  ];
+  const more = remarks.length - REMARKS_SHOWN_MAX;
+  const above = head(report, CHANGES_SHOWN_MAX);
+  const below = listed([watchedText(report), ...remarks.slice(0, REMARKS_SHOWN_MAX), ...(more > 0 ? [counted(more, "more remark")] : [])]);
+  const room = SUMMARY_LINES_MAX - FOLD_LINES - above.length - below.length;
+  const table = report.routes ? fittedLines(scorecardOf(report), room, (card) => scorecardMarkdown(report, card)) : summary(report);
+  return [...above, ...(table.length <= room ? table : []), ...below];
+}
+
+function details(report: Report): readonly string[] {
+  return [
     `${!hasContract(report) ? "" : `Contract ${contractText(report)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...contractFit(report),
-    ...scorecardMarkdown(report),
+    ...scorecardMarkdown(report, scorecardOf(report)),
+    ...keysMarkdown(report),
     ...summary(report),
     ...proofMarkdown(proofOfRun(report)),
     `**${cell(sentence(watchedText(report)))}.**`,
     "",
     ...partsLines(report).map((line) => `- ${line}`),
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
-    ...knownLines(report).map((line) => `- ${cell(line)}`),
     ...openScenarios(report),
     ...questions(report),
     ...remarksOf(report)
@@ -67,9 +117,7 @@ export function markdownReport(given: Report): string {
         `| \`${id}\` | ${marked(stateOf(report, verdict, "scenario", id))} | ${attempts} | ${cell(failed.join(", ") || reasons[0] || title)} |`,
     ),
     "",
-    ...failures(report),
   ];
-  return `${lines.join("\n")}\n`;
 }
 
 function titleOf(report: Report): string {
@@ -163,9 +211,12 @@ function keys(report: Report): string[] {
   ];
 }
 
-function failures(report: Report): string[] {
-  const limits = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
-  const causes = toldCauses(report).flatMap((cause) => {
+function limits(report: Report): readonly string[] {
+  const lines = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
+  return lines.length === 0 ? [] : ["## Documented limits that were seen", "", ...lines, ""];
+}
+
+function causeSection(cause: ToldCause): readonly string[] {
     const { title, others, isAdvice, isKnown } = cause;
     const permit = permitText(shownFailure(cause));
     return [
@@ -179,6 +230,4 @@ function failures(report: Report): string[] {
       ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
       ...(others.length === 0 ? [] : [""]),
     ];
-  });
-  return [...causes, ...(limits.length === 0 ? [] : ["## Documented limits that were seen", "", ...limits, ""])];
 }

@@ -1,10 +1,11 @@
 /** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
 
+import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import pc from "picocolors";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { knownLines, resultOf } from "../failures/known-text.ts";
+import { CHANGES_SHOWN_MAX, knownLines, resultOf } from "../failures/known-text.ts";
 import { sentence, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { fewNames } from "../few-names.ts";
 import { isOnlyAssumed } from "../fit-rows.ts";
@@ -56,7 +57,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const card = withFewFootnotes(scorecardOf(report));
   const titles = titleLines(report, card, colors);
   const end = [
-    ...obstacleLines(report).map(colors.yellow),
+    ...(result === "pass" && report.known?.untested ? [] : obstacleLines(report)).map(colors.yellow),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
     ...summaryLines(report, result, options, colors),
   ];
@@ -73,12 +74,10 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     result === "pass"
       ? details.filter(fits).slice(0, Math.max(0, room))
       : details.slice(0, REMARK_LINES_MAX - remarks.length);
-  const lines = [
-    ...failureLines(report, options, colors),
-    ...titles,
-    ...gridLines(card, colors, true),
-    ...footnotes,
-    ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX),
+  const changes = knownLines(report, CHANGES_SHOWN_MAX).map((line) => colors.bold(line));
+  const above = [...changes, ...(changes.length > 0 ? [""] : []), ...failureLines(report, options, colors), ...titles];
+  const tables = [...gridLines(card, colors, true), ...footnotes, ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX)];
+  const below = [
     watchedLine(report, lists.flat().length + details.length - remarks.length - shown.length, colors),
     ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
     ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
@@ -88,7 +87,9 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...fitLines(report, colors),
     ...end,
   ];
-  return `${lines.join("\n")}\n`;
+  const left = result === "pass" && report.known ? SUMMARY_LINES_MAX - above.length - below.length : Infinity;
+  const fitted = tables.length <= left ? tables : fittedLines(card, left, (one) => [...gridLines(one, colors, true), ...packedFootnoteLines(one)]);
+  return `${[...above, ...fitted, ...below].join("\n")}\n`;
 }
 
 function titleLines(report: Report, card: Scorecard, colors: Colors): Lines {
@@ -138,7 +139,6 @@ function remarkLists(
   return [
     unwatchedLines(report),
     noted(notesOfRoutes(report).serverErrors, colors),
-    knownLines(report),
     [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
     ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),
     result === "fail" ? [] : unprovedLines(report),

@@ -46,6 +46,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const lines = [
+    ...knownLines(report).map((line) => colors.bold(line)),
     ...head(report, colors),
     ...scenarios(report, colors),
     ...invariants(report, colors),
@@ -55,7 +56,6 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...keyLines(report, colors),
     ...proofLines(proofOfRun(report), colors),
     ...openQuestionLines(report, colors),
-    ...knownLines(report).map((line) => colors.bold(line)),
     ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),
     ...fitLines(report, colors),
     ...summaryLines(report, options.result ?? resultOf(report), options, colors),

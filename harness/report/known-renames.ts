@@ -1,0 +1,111 @@
+/**
+ * Follows a known failure to a renamed table. A table counts as renamed if the route no longer writes it, and does the
+ * same harm in one that it did not write before. Each table has one successor, so damage in a further table stays new.
+ */
+import { baseNameOf } from "../model/run/writes.ts";
+import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
+import { routeAt } from "../model/run/outbound.ts";
+import type { KnownFile } from "./known-file.ts";
+import { routeViolationsIn } from "./known-routes.ts";
+import { unknownIn } from "./known-trials.ts";
+import type { Report } from "./report.ts";
+import type { ReportedTrial } from "./reported-route.ts";
+
+export interface RouteToday {
+  readonly route: string;
+  readonly writes: readonly string[];
+  /** Its trials that ended wrong. */
+  readonly failed: readonly ReportedTrial[];
+}
+
+interface Rename {
+  readonly route: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+export function routesToday(report: Report): readonly RouteToday[] {
+  const failures = routeViolationsIn(report).flatMap(({ route }) => route ?? []);
+  return (report.routes ?? []).map(({ route, writes = [], trials = [], doubts = [] }) => ({
+    route,
+    writes,
+    failed: [
+      ...failures.flatMap(({ name, identity }) => (name === route && identity) || []),
+      ...[...trials, ...doubts.flatMap(({ trial }) => trial ?? [])].filter(({ wrong }) => wrong),
+    ],
+  }));
+}
+
+/** Returns the files with today's names of their tables. */
+export function withRenames(given: readonly KnownFile[], routes: readonly RouteToday[]) {
+  let files = given;
+  const renamed: Rename[] = [];
+  for (const today of routes)
+    for (let next = bestRename(files, today); next; next = bestRename(files, today)) {
+      files = applied(files, next);
+      renamed.push(next);
+    }
+  return { files, renamed };
+}
+
+/** The rename that explains most of today's failures. Undefined if none explains any. */
+function bestRename(files: readonly KnownFile[], today: RouteToday): Rename | undefined {
+  const { route, writes } = today;
+  const before = tablesOf(route, files);
+  // A file without `routes` names further tables only in its trials.
+  const tried = files.flatMap(({ tried, routes }) => (routes?.[route] ? [] : (tried?.[route] ?? [])));
+  const added = writes.filter((one) => !before.includes(one) && tried.every((name) => inTrial(name, one, "") === name));
+  const [best] = before
+    .filter((one) => !writes.includes(one))
+    .flatMap((from) => added.map((to): Rename => ({ route, from, to })))
+    .map((rename) => ({ rename, left: unexplainedCount(applied(files, rename), today) }))
+    .sort((one, other) => one.left - other.left);
+  return best && best.left < unexplainedCount(files, today) ? best.rename : undefined;
+}
+
+function tablesOf(route: string, files: readonly KnownFile[]): readonly string[] {
+  const harmed = entriesOf(route, files).flatMap(({ wrong = [], mayVary = [] }) => [...wrong.map(placeOfWrong), ...mayVary]);
+  const tables = harmed.filter((place) => place !== RESPONSE && !routeAt(place).dependency);
+  return [...new Set([...tables, ...files.flatMap(({ routes }) => routes?.[route]?.writes ?? [])])];
+}
+
+function unexplainedCount(files: readonly KnownFile[], { route, failed }: RouteToday): number {
+  const names = entriesOf(route, files).flatMap(({ trials = [] }) => trials);
+  return failed.reduce((sum, trial) => sum + unknownIn({ ...trial, route }, files).length + Number(!names.includes(trial.name)), 0);
+}
+
+function entriesOf(route: string, files: readonly KnownFile[]) {
+  return files.flatMap(({ failures }) => failures).filter(({ operation }) => operation === route);
+}
+
+function applied(files: readonly KnownFile[], { route, from, to }: Rename): readonly KnownFile[] {
+  const ofPlace = (place: string): string => (place === from ? to : place);
+  const ofWrong = (wrong: string): string => (placeOfWrong(wrong) === from ? to + wrong.slice(from.length) : wrong);
+  const ofTrial = (name: string): string => inTrial(name, from, to);
+  return files.map((file) => {
+    const [tried, saved] = [file.tried?.[route], file.routes?.[route]];
+    return {
+      ...file,
+      failures: file.failures.map((one) =>
+        one.operation === route && one.trials
+          ? {
+              ...one,
+              ...(one.place && { place: ofPlace(one.place) }),
+              ...(one.mayVary && { mayVary: one.mayVary.map(ofPlace) }),
+              trials: one.trials.map(ofTrial),
+              wrong: one.wrong?.map(ofWrong),
+            }
+          : one,
+      ),
+      ...(tried && { tried: { ...file.tried, [route]: tried.map(ofTrial) } }),
+      ...(saved && { routes: { ...file.routes, [route]: { ...saved, writes: saved.writes.map(ofPlace) } } }),
+    };
+  });
+}
+
+/** Renames a table in a name such as `an error at a write to orders`, whose wording never changes. */
+function inTrial(name: string, from: string, to: string): string {
+  return name.replaceAll(/(?<=write to |read of |commit of |, )[^\s,]+/g, (table) =>
+    table === from ? to : table === baseNameOf(from) ? baseNameOf(to) : table,
+  );
+}
