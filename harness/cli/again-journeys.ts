@@ -6,12 +6,12 @@ import { recheckScenarios, type SavedFailure } from "../api/failures/saved-failu
 import { reportOf } from "../api/reports/run-report.ts";
 import { PAGE, saveReports } from "../api/reports/save-reports.ts";
 import { run } from "../api/run/engine.ts";
+import { ONLY_PROGRESS } from "../api/run/only-progress.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
 import { cellsOfViolation } from "../report/failure-cells.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { routeHeadline } from "../report/reported-route.ts";
-import { ONLY_PROGRESS } from "../api/run/only-progress.ts";
 import { runAll } from "../runner/running-order.ts";
 import { progressOn } from "../terminal/progress.ts";
 import { isVerbose } from "../terminal/verbose.ts";
@@ -24,9 +24,15 @@ export interface Outcome {
 }
 
 /** Resolves to one outcome for each failure, and then to those of unrelated failures. */
-export async function recheckJourneys(all: readonly SavedFailure[], options: Repeating, signal: AbortSignal): Promise<readonly Outcome[]> {
+export async function recheckJourneys(
+  all: readonly SavedFailure[],
+  options: Repeating,
+  signal: AbortSignal,
+): Promise<readonly Outcome[]> {
   // A full run has all trials of a quick one.
-  const { replay } = all.reduce((best, one) => (one.replay.recipe.size.rounds > best.replay.recipe.size.rounds ? one : best));
+  const { replay } = all.reduce((best, one) =>
+    one.replay.recipe.size.rounds > best.replay.recipe.size.rounds ? one : best,
+  );
   const directory = resolve(options.reportDir);
   const progress = progressOn(process.stderr);
   const judgement = await run(replay.target, await recheckScenarios(all, options.times), invariants, {
@@ -37,13 +43,17 @@ export async function recheckJourneys(all: readonly SavedFailure[], options: Rep
   await saveReports(report, judgement, directory);
   if (isVerbose()) process.stderr.write(progress.times.text());
   const page = join(options.reportDir, PAGE);
-  const unrelated = failingCauses(report).filter(({ lead, others }) => [lead, ...others].every((one) => isUnrelated(one, all, report)));
+  const unrelated = failingCauses(report).filter(({ lead, others }) =>
+    [lead, ...others].every((one) => isUnrelated(one, all, report)),
+  );
   return [
     ...all.map((saved) => {
       const outcome = recheckOutcome(saved, all, report);
       return { state: outcome.state, lines: linesOf(outcome, saved, page) };
     }),
-    ...unrelated.map(({ lead }): Outcome => ({ state: "unrelated", lines: [headlineOf(lead), `see it in full: ${lead.repeat}`] })),
+    ...unrelated.map(
+      ({ lead }): Outcome => ({ state: "unrelated", lines: [headlineOf(lead), `see it in full: ${lead.repeat}`] }),
+    ),
   ];
 }
 

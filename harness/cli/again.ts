@@ -1,27 +1,27 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 
-import { type SavedFailure, savedFailureOf, savedRoutes } from "../api/failures/saved-failures.ts";
-import { grouped } from "../core/grouped.ts";
-import type { RouteGroup } from "../model/run/route-group.ts";
-import { type Outcome, recheckJourneys } from "./again-journeys.ts";
-import { countsLine, outcomeText, verdictOf } from "./again-lines.ts";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
 import { closeFailure, type OpenFailure, openFailures } from "../api/failures/open-failures.ts";
 import { type RecordedViolation, recordedViolation } from "../api/failures/recorded-violation.ts";
 import { countOf, replayVerdict } from "../api/failures/replay.ts";
+import { type SavedFailure, savedFailureOf, savedRoutes } from "../api/failures/saved-failures.ts";
 import { readReport } from "../api/reports/report-file.ts";
 import type { EnvironmentChoices } from "../api/run/backends.ts";
 import type { GivenAgain } from "../api/target/target-source.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf, exitCodes } from "../core/exit.ts";
 import { asFailure, Failure } from "../core/fail.ts";
+import { grouped } from "../core/grouped.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { ReportDirectory } from "../history/report-directory.ts";
+import type { RouteGroup } from "../model/run/route-group.ts";
 import { PART_NAMES } from "../report/parts/whole.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
+import { type Outcome, recheckJourneys } from "./again-journeys.ts";
 import { debugFailure } from "./again-keep.ts";
+import { countsLine, outcomeText, verdictOf } from "./again-lines.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
@@ -92,7 +92,12 @@ function cannotTell({ message, headline }: Failure, index: number): Outcome {
   return { state: "cannot-tell", lines: [index === 0 ? message : headline] };
 }
 
-async function readFailures(directory: string, failures: readonly OpenFailure[], target: string | undefined, { header }: Options): Promise<readonly Listed[]> {
+async function readFailures(
+  directory: string,
+  failures: readonly OpenFailure[],
+  target: string | undefined,
+  { header }: Options,
+): Promise<readonly Listed[]> {
   const listed: Listed[] = [];
   for (const [run, ofRun] of grouped(failures, (one) => one.run)) {
     const path = join(directory, run, "report.json");
@@ -143,7 +148,12 @@ async function keepOpen(target: string | undefined, options: Options): Promise<n
 }
 
 /** `number` names the report folder of a shared run. */
-async function outcomesOf(together: readonly [Listed, ...Listed[]], number: number, options: Options, signal: AbortSignal): Promise<readonly Outcome[]> {
+async function outcomesOf(
+  together: readonly [Listed, ...Listed[]],
+  number: number,
+  options: Options,
+  signal: AbortSignal,
+): Promise<readonly Outcome[]> {
   const [{ replay, path }] = together;
   if (replay instanceof Failure) throw replay;
   await using _ = await ReportDirectory.claim(REPORT_DIR);
@@ -153,7 +163,12 @@ async function outcomesOf(together: readonly [Listed, ...Listed[]], number: numb
   return await recheckJourneys(saved, { ...options, times, reportDir: join(REPORT_DIR, String(number)) }, signal);
 }
 
-async function replayAlone(replay: RecordedViolation, path: string, options: Options, signal: AbortSignal): Promise<Outcome> {
+async function replayAlone(
+  replay: RecordedViolation,
+  path: string,
+  options: Options,
+  signal: AbortSignal,
+): Promise<Outcome> {
   const { violation, report, target, ofRecipe } = replay;
   // A journey places its holds and faults exactly. Only a burst depends on chance.
   const isExact = target.file.journeys && ofRecipe?.trial.kind !== "at-once";
@@ -163,7 +178,8 @@ async function replayAlone(replay: RecordedViolation, path: string, options: Opt
   const id = violation.route ? "" : `, ${violation.id}`;
   const evidence = `${report.target}${id}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
   const verdict = replayVerdict(repeats);
-  if (verdict === "pass" || verdict === "fail") return { state: verdict === "pass" ? "fixed" : "still-fails", lines: [evidence] };
+  if (verdict === "pass" || verdict === "fail")
+    return { state: verdict === "pass" ? "fixed" : "still-fails", lines: [evidence] };
   const doubts = repeats.flatMap((one) => (one.result === "inconclusive" ? one.because : [])).slice(0, 1);
   const isSearched = violation.searchedBy !== undefined && !ofRecipe && !violation.route;
   const remedy = `If that passes, remove ${dirname(dirname(path))} to close the failures of this target`;

@@ -1,6 +1,5 @@
 /** Tests each journey of the target file: records it, runs the trials of its routes, and writes them to the history. */
 
-import { Recheck } from "./trials/schedule/recheck.ts";
 import { addAbortListener } from "node:events";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz } from "../model/run/route-choice.ts";
@@ -24,6 +23,7 @@ import { cellCountOf } from "./trials/schedule/cell-count.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
 import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
 import { JourneyRun } from "./trials/schedule/journey-run.ts";
+import { Recheck } from "./trials/schedule/recheck.ts";
 import { recoverByRestarts } from "./trials/schedule/restart-recovery.ts";
 import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
@@ -44,7 +44,9 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const choice = new ChosenRoutes(chosen);
   using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RouteGroup[] = [];
-  const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(([name]) => again?.journeys.includes(name) ?? true);
+  const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(
+    ([name]) => again?.journeys.includes(name) ?? true,
+  );
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
     if (isUsed) await target.restore(start, { restarts: true });

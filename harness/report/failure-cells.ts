@@ -33,10 +33,11 @@ export function violationsOn({ invariants }: Report, route: string | undefined):
 
 function ownCellOf(report: Report, { route, scenario, trigger }: ReportedViolation): SituationId | undefined {
   if (route === undefined) return columnsOfScenario(splitId(scenario)[1].replace(/@.*/, ""))[0] ?? "retry";
-  const named = failedCellsOf(report, route.name).find(({ trials }) =>
+  const [named, other] = failedCellsOf(report, route.name).filter(({ trials }) =>
     trials.some(({ name, result }) => result === "failed" && name === plainRequests(route.trial)),
   );
-  return named?.situation ?? (route.identity && situationOfFamily(route.identity.family, trigger === "crash"));
+  if (named && !other) return named.situation;
+  return route.identity && situationOfFamily(route.identity.family, trigger === "crash");
 }
 
 function failedCellsOf({ routes = [] }: Report, route: string | undefined) {

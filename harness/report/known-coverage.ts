@@ -25,7 +25,10 @@ export function newlyUntested({ routes = [] }: Report, files: readonly KnownFile
   return routes.flatMap((row): Untested => {
     const { route } = row;
     const unconfirmed = [...grouped(knownDoubtsOf(row, files), ({ trial }) => trial?.name)];
-    return [...lostCellsOf(row, files), ...unconfirmed.map(([trial, [{ reason }]]) => ({ route, cells: [], trial, reason }))];
+    return [
+      ...lostCellsOf(row, files),
+      ...unconfirmed.map(([trial, [{ reason }]]) => ({ route, cells: [], trial, reason })),
+    ];
   });
 }
 

@@ -2,9 +2,10 @@
  * Follows a known failure to a renamed table. A table counts as renamed if the route no longer writes it, and does the
  * same harm in one that it did not write before. Each table has one successor, so damage in a further table stays new.
  */
+
+import { routeAt } from "../model/run/outbound.ts";
 import { baseNameOf } from "../model/run/writes.ts";
 import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
-import { routeAt } from "../model/run/outbound.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routeViolationsIn } from "./known-routes.ts";
 import { unknownIn } from "./known-trials.ts";
@@ -64,14 +65,20 @@ function bestRename(files: readonly KnownFile[], today: RouteToday): Rename | un
 }
 
 function tablesOf(route: string, files: readonly KnownFile[]): readonly string[] {
-  const harmed = entriesOf(route, files).flatMap(({ wrong = [], mayVary = [] }) => [...wrong.map(placeOfWrong), ...mayVary]);
+  const harmed = entriesOf(route, files).flatMap(({ wrong = [], mayVary = [] }) => [
+    ...wrong.map(placeOfWrong),
+    ...mayVary,
+  ]);
   const tables = harmed.filter((place) => place !== RESPONSE && !routeAt(place).dependency);
   return [...new Set([...tables, ...files.flatMap(({ routes }) => routes?.[route]?.writes ?? [])])];
 }
 
 function unexplainedCount(files: readonly KnownFile[], { route, failed }: RouteToday): number {
   const names = entriesOf(route, files).flatMap(({ trials = [] }) => trials);
-  return failed.reduce((sum, trial) => sum + unknownIn({ ...trial, route }, files).length + Number(!names.includes(trial.name)), 0);
+  return failed.reduce(
+    (sum, trial) => sum + unknownIn({ ...trial, route }, files).length + Number(!names.includes(trial.name)),
+    0,
+  );
 }
 
 function entriesOf(route: string, files: readonly KnownFile[]) {

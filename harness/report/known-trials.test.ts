@@ -2,10 +2,15 @@ import { expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes } from "../dev/testing/route-sketch.ts";
 import { row } from "../dev/testing/trial-sketch.ts";
 import { raceWith, type TrialIdentity } from "../model/run/trial-identity.ts";
+import { missedGap, RATE_LIMITED } from "../model/run/trial-situation.ts";
 import { comparedWith, knownFileOf } from "./known.ts";
 import { type KnownFile, knownFileSchema, knownFileText } from "./known-file.ts";
 import { knownLines } from "./reporters/failures/known-text.ts";
 import { toldCauses } from "./reporters/failures/told-causes.ts";
+import { htmlReport } from "./reporters/html/report-page.tsx";
+import { markdownReport, markdownSummary } from "./reporters/markdown/markdown.ts";
+import { scorecardOf } from "./reporters/scorecard.ts";
+import { briefReport } from "./reporters/terminal/terminal-brief.ts";
 import { updatedKnown } from "./updated-known.ts";
 
 const [PAY, SHIP] = ["POST /pay", "POST /ship"];
@@ -99,7 +104,7 @@ test("a file of an earlier release covers what it did, and the run says how to s
   const known = comparedWith(report, [fileOf([older(played(PAYLOAD))])]);
   expect(known.result).toBe("pass");
   expect(knownLines({ ...report, known })[0]).toContain("`idemproof known --save` sharpens");
-  expect(compared([played(PAYLOAD)], [older(played(PAYLOAD))])).toEqual({ result: "pass", new: [], fixed: [] });
+  expect(compared([played(PAYLOAD)], [older(played(PAYLOAD))])).toMatchObject({ result: "pass", new: [], fixed: [] });
 });
 
 test("a file of an earlier release covers the trials that its failure has ended, as long as that one fails", () => {
@@ -134,4 +139,87 @@ test("saving removes what is fixed, and keeps the routes and the trials that the
 test("saving does not repeat what another file of the target has", () => {
   const { file } = updatedKnown(undefined, [reportOfRoutes([played(USER), played(ERROR)])], [fileOf([played(USER)])]);
   expect(file.failures).toMatchObject([{ trials: [ERROR.name] }]);
+});
+
+function gateOf(then: readonly RouteSketch[], now: readonly RouteSketch[]) {
+  const known = [fileOf(then)];
+  const report = reportOfRoutes(now, [], known);
+  return { ...report, known: comparedWith(report, known) };
+}
+
+function writing(
+  tables: readonly string[],
+  doubled: readonly string[],
+  identity: TrialIdentity = DUPLICATE,
+): RouteSketch {
+  const changes = { once: tables.map((one) => row(one)), actual: [...tables, ...doubled].map((one) => row(one)) };
+  return { ...played(identity), changes };
+}
+
+test.each([
+  ["a renamed table", ["sales", "mails"], ["sales"], "pass"],
+  ["a renamed table and an old one", ["sales", "mails"], ["sales", "mails"], "fail"],
+  ["a renamed table and a new one", ["sales", "fees", "mails"], ["sales", "fees"], "fail"],
+  ["a new table beside the repaired one", ["orders", "sales", "mails"], ["sales"], "fail"],
+  ["an old table, after the known one was removed", ["mails"], ["mails"], "fail"],
+])("known harm in %s (the route writes %j, and doubles %j) is a %s", (_, tables, doubled, result) => {
+  expect(compared([played(DUPLICATE)], [writing(tables, doubled)]).result).toBe(result);
+});
+
+test("a rename reaches the names of trials and files without `routes`, and saving keeps the note", () => {
+  const now = [writing(["sales", "mails"], ["sales"], { ...ERROR, name: "an error at a write to sales" })];
+  const { routes: _, ...file } = fileOf([played(ERROR)]);
+  const renamed = [{ route: PAY, from: "orders", to: "sales" }];
+  expect(comparedWith(reportOfRoutes(now), [file])).toEqual({ result: "pass", new: [], fixed: [], renamed });
+  expect(savedOver([played(ERROR)], now).file.failures).toMatchObject([
+    { wrong: ["sales: extra"], note: `ticket of ${PAY}` },
+  ]);
+});
+
+test("a known failure that cannot be confirmed passes, unless more is wrong or undecided", () => {
+  const once = (tables: readonly string[]): RouteSketch => ({
+    ...played(ERROR, tables),
+    end: { identity: ERROR, isUnconfirmed: true },
+    gaps: [],
+    situations: [],
+  });
+  const limited = (...all: TrialIdentity[]): RouteSketch => ({
+    ...right(REPEAT),
+    gaps: all.map((identity) => missedGap("errors", identity.name, { identity, isRateLimited: true })),
+    situations: [],
+  });
+  const gates = [once(["orders"]), limited(ERROR), once(TABLES), limited(ERROR, KILL)].map((now) =>
+    gateOf([played(ERROR)], [now]),
+  );
+  expect(gates.map(({ known }) => known.result)).toEqual(["pass", "pass", "inconclusive", "inconclusive"]);
+  expect(gates.flatMap(({ known }) => known.fixed)).toEqual([]);
+  expect(gates.map((one) => knownLines(one))[1]).toEqual([
+    `known, but not confirmed: ${PAY} with ${ERROR.name}: ${RATE_LIMITED}`,
+  ]);
+});
+
+test("every view begins with what is new, fixed, and newly untested, and known cells keep their mark", () => {
+  const gate = gateOf(
+    [played(DUPLICATE), played(PAYLOAD), right(ERROR), right(USER)],
+    [played(DUPLICATE), right(PAYLOAD), played(ERROR)],
+  );
+  const changes = /new: POST \/pay with an error.*fixed: .*another amount.*newly untested: POST \/pay \(user\)/is;
+  const page = htmlReport(gate, []).replace(/.*<main>/s, "");
+  for (const view of [briefReport(gate, { color: false }), markdownReport(gate), page]) {
+    expect(view.slice(0, 500)).toMatch(changes);
+    expect(view).toContain("1 new failure, 1 known failure");
+  }
+  const marks = scorecardOf(gate).rows[0]?.cells.map(({ title, mark }) => [title, mark]) ?? [];
+  expect(Object.fromEntries(marks)).toMatchObject({ "at once": "known", errors: "fail" });
+});
+
+test("a passing gate of 60 routes shows at most 40 lines, and folds its known failures", () => {
+  const routes = [...Array.from({ length: 59 }, (_, index) => right(REPEAT, `POST /r${index}`)), played(ERROR)];
+  const gate = gateOf(routes, routes);
+  const closed = markdownReport(gate).replaceAll(/<\/summary>.*?<\/details>/gs, "");
+  for (const view of [briefReport(gate, { color: false }), markdownSummary(gate), closed]) {
+    expect(view.trimEnd().split("\n").length).toBeLessThanOrEqual(40);
+    expect(view).toMatch(/POST \/pay.*more routes/s);
+  }
+  expect(htmlReport(gate, [])).toMatch(/<details><summary>! 1 known failure<\/summary><section class="cause"/);
 });

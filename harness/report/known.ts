@@ -3,11 +3,10 @@
  * fails: only new violations fail the run.
  */
 
-import { coverageOf, hasNewObstacle, newlyUntested } from "./known-coverage.ts";
-import { routesToday, withRenames } from "./known-renames.ts";
 import { grouped } from "../core/grouped.ts";
 import { reasonIdentity } from "../model/run/older-files.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
+import { coverageOf, hasNewObstacle, newlyUntested } from "./known-coverage.ts";
 import {
   checkedIn,
   type Defect,
@@ -22,6 +21,7 @@ import {
   seenIn,
 } from "./known-defects.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { routesToday, withRenames } from "./known-renames.ts";
 import { newOnRoute, routeViolationsIn, unknownOnRoute } from "./known-routes.ts";
 import { isFixedIn, trialFailuresIn, triedIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";

@@ -1,6 +1,5 @@
 /** Makes the finished report from a judgement. */
 
-import { routesToday, withRenames } from "./known-renames.ts";
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
@@ -15,6 +14,7 @@ import { foundIn } from "./failures/found.ts";
 import { searchIn, withSequence } from "./fuzz/make-sequence-report.ts";
 import type { JourneyReport } from "./journey-report.ts";
 import type { KnownFile } from "./known-file.ts";
+import { routesToday, withRenames } from "./known-renames.ts";
 import { isKnownIn } from "./known-routes.ts";
 import { summaryOf } from "./make-summary.ts";
 import { shardNote } from "./parts/shard-report.ts";

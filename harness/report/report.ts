@@ -241,7 +241,14 @@ export const reportSchema = z.strictObject({
       fixed: z.array(defect),
       /** What the earlier reports tested and this run did not. With `trial`: a known failure that it could not confirm. */
       untested: z
-        .array(z.strictObject({ route: z.string(), cells: z.array(z.string()), trial: z.string().optional(), reason: z.string() }))
+        .array(
+          z.strictObject({
+            route: z.string(),
+            cells: z.array(z.string()),
+            trial: z.string().optional(),
+            reason: z.string(),
+          }),
+        )
         .optional(),
       /** The tables of known failures that a route now writes under another name. */
       renamed: z.array(z.strictObject({ route: z.string(), from: z.string(), to: z.string() })).optional(),

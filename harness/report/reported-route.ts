@@ -26,6 +26,7 @@ const reportedCell = z.strictObject({
   situation: z.enum(SITUATION_IDS),
   state: z.enum(CELL_STATES).describe("`limit`: not tested, for a stated reason. `impossible`: it cannot occur"),
   reason: z.string().optional().describe("Why it has no tick, or what its tick leaves out"),
+  partners: z.array(z.string()).optional().describe("In the column `races`: the routes with which it has raced"),
   trials: z.array(z.strictObject({ name: z.string(), result: z.enum(TRIAL_RESULTS), detail: z.string().optional() })),
 });
 
@@ -75,6 +76,15 @@ export const reportedRoute = z.strictObject({
     })
     .optional()
     .describe("Only for a route of a journey that has a key: what it does in each situation of a contract"),
+  identity: z
+    .strictObject({
+      parts: z.array(z.string()).describe("The parts whose change makes the request run again"),
+      unknown: z.array(z.string()).describe("The parts that were not varied"),
+      ignored: z.array(z.string()).optional().describe("The fields whose change gets a success without an effect"),
+      headerTwice: z.string().optional().describe("What a retry gets that has the header of its key twice"),
+    })
+    .optional()
+    .describe("Which requests the service takes for the same operation"),
   olderSnapshot: z.string().optional().describe("Its snapshot, if that has no `logs` line"),
   trials: z
     .array(reportedTrial)
@@ -82,9 +92,18 @@ export const reportedRoute = z.strictObject({
     .describe(
       "The trials that a journey has played. With `wrong`: it looked like a failure of its family, and was played only once",
     ),
-  obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, unless it concerns only the trials of known failures"),
+  obstacles: z
+    .array(z.string())
+    .optional()
+    .describe("What keeps a run from passing, unless it concerns only the trials of known failures"),
   doubts: z
-    .array(z.strictObject({ reason: z.string(), trial: reportedTrial.optional(), isRateLimited: z.literal(true).optional() }))
+    .array(
+      z.strictObject({
+        reason: z.string(),
+        trial: reportedTrial.optional(),
+        isRateLimited: z.literal(true).optional(),
+      }),
+    )
     .optional()
     .describe("All that is undecided in its cells, apart from questions. `trial` could not be played or confirmed"),
   writes: z.array(z.string()).optional().describe("The tables and kinds of keys that its trials have changed"),

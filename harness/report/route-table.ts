@@ -15,7 +15,17 @@ import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 
 const UNREACHED = "not tested: no journey reaches it";
 const PARTLY = "tested with only some of the operations or groups of this route";
-const LISTS = ["operations", "notes", "serverErrors", "obstacles", "doubts", "writes", "roles", "notCompared", "trials"] as const;
+const LISTS = [
+  "operations",
+  "notes",
+  "serverErrors",
+  "obstacles",
+  "doubts",
+  "writes",
+  "roles",
+  "notCompared",
+  "trials",
+] as const;
 const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 
 export function routesIn(

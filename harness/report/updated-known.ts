@@ -1,9 +1,10 @@
 /** Brings a file of known failures up to date with a run. What that run did not test stays in the file. */
-import { routesToday, withRenames } from "./known-renames.ts";
+
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import { fixedPartsOf, knownFileOf } from "./known.ts";
 import { isTestedIn } from "./known-defects.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { routesToday, withRenames } from "./known-renames.ts";
 import { playedIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 

@@ -3,7 +3,6 @@
  * scenario violates the same invariant again.
  */
 
-import { isSameFailure } from "./recheck-outcome.ts";
 import { isWrong } from "../../journeys/judge/assessment.ts";
 import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
 import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
@@ -15,6 +14,7 @@ import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { type FailedRoute, routeHeadline } from "../../report/reported-route.ts";
+import { isSameFailure } from "./recheck-outcome.ts";
 
 /** What one of these runs says about the violation. */
 export type Repeat =
@@ -56,7 +56,9 @@ function repeatOnRoute(route: FailedRoute, history: History, violations: readonl
   const alike = all.filter(({ disturbance, identity }) =>
     route.identity ? identity?.family === route.identity.family : disturbance === route.disturbance,
   );
-  const changed = alike.find(({ name, identity }) => name === route.name && identity && identity.name === route.identity?.name);
+  const changed = alike.find(
+    ({ name, identity }) => name === route.name && identity && identity.name === route.identity?.name,
+  );
   if (changed && !same) return { result: "failed", because: `in another way: ${routeHeadline(changed)}` };
   if (same) return { result: "failed", because: routeHeadline(same) };
   const other = alike[0] ?? all.find(({ disturbance }) => disturbance === "repeat" || disturbance === "race");

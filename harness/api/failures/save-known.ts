@@ -1,6 +1,5 @@
 /** `idemproof known --save`: writes the failures of a run beside its target file, and names them in that file. */
-import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
-import { failedTrialText } from "../../report/reported-route.ts";
+
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,6 +8,8 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { comparedWith } from "../../report/known.ts";
 import { type KnownFailure, type KnownFile, knownFileText } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
+import { failedTrialText } from "../../report/reported-route.ts";
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { updatedKnown } from "../../report/updated-known.ts";
 import { withKnownKey } from "../../target-file/known-key.ts";
 import { ownCommand } from "../own-command.ts";

@@ -8,8 +8,8 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import { cellsOfViolation } from "../../report/failure-cells.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
-import { chosenScenarios } from "../target/journey-scenario.ts";
 import { loadScenarios } from "../scenarios.ts";
+import { chosenScenarios } from "../target/journey-scenario.ts";
 import { withRouteChoice } from "../target/route-selection.ts";
 import type { SavedCause } from "./recheck-outcome.ts";
 import type { RecordedViolation } from "./recorded-violation.ts";
@@ -32,7 +32,8 @@ export function savedFailureOf(replay: RecordedViolation, groups: readonly Route
   const ofTrials = violations.filter(({ isOfJourney }) => !isOfJourney);
   const trials = ofTrials.flatMap((one) => savedTrialOf(one, report, groups) ?? []);
   const own = groups.filter(({ facts }) => violations.some(({ operation }) => operation === facts.route));
-  if (trials.length < ofTrials.length || own.length === 0 || !report.routes?.some(({ cells }) => cells)) return undefined;
+  if (trials.length < ofTrials.length || own.length === 0 || !report.routes?.some(({ cells }) => cells))
+    return undefined;
   return { replay, report, violations, trials, journeys: own.map(({ facts }) => facts.journey) };
 }
 
@@ -51,9 +52,18 @@ export async function recheckScenarios(all: readonly SavedFailure[], times: numb
   return scenarios.filter(({ id }) => id === "journey");
 }
 
-function savedTrialOf(violation: ReportedViolation, report: Report, groups: readonly RouteGroup[]): SavedTrial | undefined {
+function savedTrialOf(
+  violation: ReportedViolation,
+  report: Report,
+  groups: readonly RouteGroup[],
+): SavedTrial | undefined {
   if (violation.route?.identity === undefined) return undefined;
-  const { name: route, partners, trial: words, identity: { name, wrong = [] } } = violation.route;
+  const {
+    name: route,
+    partners,
+    trial: words,
+    identity: { name, wrong = [] },
+  } = violation.route;
   // The report may append to the words of a trial, so the longest match wins.
   const [found] = groups
     .filter(({ facts }) => facts.route === route)
@@ -62,6 +72,9 @@ function savedTrialOf(violation: ReportedViolation, report: Report, groups: read
     .sort((one, other) => other.trial.words.length - one.trial.words.length);
   const plan = found?.trial.plan;
   if (found === undefined || plan === undefined || isGenerated(plan)) return undefined;
-  const { name: request, facts: { journey } } = found.group;
+  const {
+    name: request,
+    facts: { journey },
+  } = found.group;
   return { journey, route, request, partners, plan, name, wrong, cells: cellsOfViolation(report, violation) };
 }

@@ -3,13 +3,12 @@
  * it then ends the run. The verdict still comes from the whole history alone.
  */
 
-import { withRenames } from "../../report/known-renames.ts";
-import { tablesWrittenBy } from "../../journeys/report/reported-trials.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
+import { tablesWrittenBy } from "../../journeys/report/reported-trials.ts";
 import { extended } from "../../judge/extended.ts";
 import { weight } from "../../judge/finding.ts";
 import { withFootprints } from "../../judge/footprints/footprints.ts";
@@ -25,6 +24,7 @@ import { redacted } from "../../model/target/secrets.ts";
 import { isCertainlyNew } from "../../report/known.ts";
 import type { RouteViolation } from "../../report/known-defects.ts";
 import type { KnownFile } from "../../report/known-file.ts";
+import { withRenames } from "../../report/known-renames.ts";
 import { isNewOnRoute } from "../../report/known-routes.ts";
 import { unknownIn } from "../../report/known-trials.ts";
 import { failedTrialText } from "../../report/reported-route.ts";
@@ -141,7 +141,11 @@ export class FailureWatch implements ScenarioWatch {
         const isTold = others.some(
           (one) => one.route && this.#failed.has(one.route.name) && followsFromRace(route, one.route),
         );
-        const today = { route: route.name, writes: tablesWrittenBy(group), failed: route.identity ? [route.identity] : [] };
+        const today = {
+          route: route.name,
+          writes: tablesWrittenBy(group),
+          failed: route.identity ? [route.identity] : [],
+        };
         if (isTold || !isNewOnRoute(found, withRenames(known, [today]).files, others)) continue;
         this.#failed.add(route.name);
         // Later trials may change the headline of the route, so name only what is settled.

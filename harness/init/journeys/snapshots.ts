@@ -1,13 +1,13 @@
 /** Repeats each writing request of the journeys once, and saves what that does. */
 
 import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
+import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { Failure } from "../../core/fail.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
-import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";

@@ -3,7 +3,6 @@
  * passed, and no coverage gap blocks it. An undecided cell keeps the run from passing.
  */
 
-import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import { olderMissedSituation } from "../../model/run/older-files.ts";
@@ -17,6 +16,7 @@ import {
   SITUATION_IDS,
   type SituationId,
 } from "../../model/run/scorecard.ts";
+import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import { type MissedGap, missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
 import { cleanOf } from "./right-ends.ts";
@@ -110,9 +110,19 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   };
 }
 
-function ofGap({ situation, kind, reason, trial, identity: missed, isRateLimited }: MissedGap, hasTrial: boolean): Evidence {
+function ofGap(
+  { situation, kind, reason, trial, identity: missed, isRateLimited }: MissedGap,
+  hasTrial: boolean,
+): Evidence {
   const state = kind !== "partial" ? kind : hasTrial ? "pass" : "limit";
-  return { situation, state, reason, missed, isRateLimited, ...(trial && { trial: { name: plainRequests(trial), result: "not-reached" } }) };
+  return {
+    situation,
+    state,
+    reason,
+    missed,
+    isRateLimited,
+    ...(trial && { trial: { name: plainRequests(trial), result: "not-reached" } }),
+  };
 }
 
 /** Lists the route's coverage gaps, including those that earlier releases stored in `missedTrials` and `notTested`. */
@@ -139,7 +149,14 @@ function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evid
   const retries = played.filter((one) => one.situation === situation);
   const isUnconfirmed = retries.length > 0 && retries.every(({ state }) => state === "pass");
   if (twice && isUnconfirmed && routeJudge.runsAgain(group, twice))
-    return [{ situation, state: "undecided", reason: "one repeat ran again, and further repeats did not", missed: retries[0]?.played?.end.identity }];
+    return [
+      {
+        situation,
+        state: "undecided",
+        reason: "one repeat ran again, and further repeats did not",
+        missed: retries[0]?.played?.end.identity,
+      },
+    ];
   if (effect === "runs-again") return [{ situation, state: "limit", reason: "a repeat runs again, as a new request" }];
   return effect === "server-error" ? [{ situation, state: "limit", reason: "a repeat gets a server error" }] : [];
 }

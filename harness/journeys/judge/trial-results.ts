@@ -3,10 +3,10 @@
  * A run that looked wrong is never dropped without an explanation.
  */
 
-import { type MissedGap, RATE_LIMITED } from "../../model/run/trial-situation.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { CellState } from "../../model/run/scorecard.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
+import { type MissedGap, RATE_LIMITED } from "../../model/run/trial-situation.ts";
 import { type Assessment, isWrong, levelOf } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
@@ -43,7 +43,8 @@ function withRateLimit({ trials, facts }: RouteGroup, trial: RouteTrial, result:
   if (trial.fault?.form === "throttle" || facts.repeat?.status === 429 || result.isAsked) return result;
   const isRefused = ({ status }: { readonly status: number }): boolean => status === 429;
   const { responses } = trial.end;
-  if (result.state === "pass" && responses.length > 0 && responses.every(isRefused)) return { ...result, reason: RATE_LIMITED };
+  if (result.state === "pass" && responses.length > 0 && responses.every(isRefused))
+    return { ...result, reason: RATE_LIMITED };
   const isRateLimited =
     result.state === "undecided" &&
     (trials.some(({ words, end }) => words === trial.words && end.responses.some(isRefused)) ||

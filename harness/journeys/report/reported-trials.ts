@@ -1,12 +1,12 @@
 /** Lists the trials of a route under the names that known-failures files use. */
 
-import { undecidedIn } from "../judge/scorecard.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
 import type { ReportedRoute, ReportedTrial } from "../../report/reported-route.ts";
 import type { Assessment } from "../judge/assessment.ts";
 import { writesOnce } from "../judge/right-ends.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
+import { undecidedIn } from "../judge/scorecard.ts";
 import { wrongPlacesOf } from "../judge/wrong-places.ts";
 
 export function reportedTrialsOf(group: RouteGroup): ReportedTrial[] {

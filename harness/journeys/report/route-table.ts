@@ -14,6 +14,7 @@ import { recordsOfRepeat, routeNotes } from "../judge/route-notes.ts";
 import { maskedIn, rolesIn } from "../judge/route-roles.ts";
 import { cellsOf, racesWith, routeObstacles } from "../judge/scorecard.ts";
 import { withKeyChecks } from "./key-results.ts";
+import { withPartners } from "./race-partners.ts";
 import { doubtsOf, reportedTrialsOf, tablesWrittenBy } from "./reported-trials.ts";
 
 export function routeRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
@@ -57,12 +58,15 @@ function besideRival(cell: ScoreCell, route: string, { invariants }: Report): Sc
 
 function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.facts, repeatOf(group.facts)];
-  const cells = checkedCells(group, report).map((cell) => besideRival(asPartner(cell, route, all), route, report));
+  const cells = checkedCells(group, report).map((cell) =>
+    besideRival(withPartners(asPartner(cell, route, all), group, all), route, report),
+  );
   return {
     route,
     ...resultOf(group, cells, report),
     cells,
     ...(repeat && { repeat: repeat.effect, status: repeat.status }),
+    ...(group.facts.identity && { identity: group.facts.identity }),
     operations: [group.name],
     ...routeNotes(group),
     obstacles: [...routeObstacles(group)],

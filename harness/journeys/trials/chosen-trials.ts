@@ -13,7 +13,7 @@ import { prepareKeyTrials } from "./key-trials.ts";
 import { agedAnew } from "./life/aged-key.ts";
 import { afterCrash } from "./life/lost-key-trials.ts";
 import { tryAll } from "./own-trials.ts";
-import { siblingsOf } from "./requests/siblings.ts";
+import { aimedRivalsOf, ownRivalsOf } from "./requests/rivals.ts";
 import { aimedAt, asOtherUsers } from "./requests/variants.ts";
 import type { JourneyRun } from "./schedule/journey-run.ts";
 import { recoverByRestarts } from "./schedule/restart-recovery.ts";
@@ -53,7 +53,8 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
   const known = [
     ...all,
     ...all.flatMap((other) => aimedAt(request, other) ?? []),
-    (await siblingsOf(route))?.(1) ?? request,
+    ...aimedRivalsOf(route, () => true),
+    ...(await ownRivalsOf(route)),
     ...asOtherUsers(request, all),
   ];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {

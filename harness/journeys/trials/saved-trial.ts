@@ -14,7 +14,8 @@ export async function failsAgain(run: RouteRun, { plan, wrong }: SavedTrial): Pr
   // The earlier run has ruled out noise for this harm. But the repair may be a recovery that takes time.
   const mayRecover = run.later.length > 0 || (plan.kind === "fault" && !second.review.isFinal);
   const needsExplanation = mayRecover || second.review.wrong.join() !== wrong.join();
-  if (isWrong(second.review)) await (needsExplanation ? explainFailure(player, plan, second) : player.reviewInFull(second));
+  if (isWrong(second.review))
+    await (needsExplanation ? explainFailure(player, plan, second) : player.reviewInFull(second));
   run.trials.push(play.record());
   const stillFails = (): boolean => player.review(play).level === "failure";
   if (!stillFails() || play.end.storedIn || play.end.slowPoll) return false;

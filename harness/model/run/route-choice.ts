@@ -1,7 +1,7 @@
 /** Which routes a run tests, after `--route` and `--shard`, and with which trials. */
 import type { SituationId } from "./scorecard.ts";
-import type { TrialPlan } from "./trial-plan.ts";
 import type { Shard } from "./shard.ts";
+import type { TrialPlan } from "./trial-plan.ts";
 
 export interface RouteChoice {
   /** The values of the `--route` option. */

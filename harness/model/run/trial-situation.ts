@@ -44,7 +44,11 @@ export interface MissedGap extends CellGap {
   readonly isRateLimited?: boolean;
 }
 
-export function missedGap(situation: SituationId, trial: string, facts: Omit<MissedGap, keyof CellGap> = {}): MissedGap {
+export function missedGap(
+  situation: SituationId,
+  trial: string,
+  facts: Omit<MissedGap, keyof CellGap> = {},
+): MissedGap {
   const reason = facts.isRateLimited
     ? RATE_LIMITED
     : `not reached: ${trial}. Let the service take the same steps each time, and poll at least once a second`;

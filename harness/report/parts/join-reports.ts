@@ -84,8 +84,12 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
         result: resultBy(({ known, verdict }) => known?.result ?? verdict),
         new: parts.flatMap(({ folder, report }) => inFolder(folder, report.known?.new)),
         fixed: untested.length === 0 ? fixedInAll(reports) : [],
-        ...(reports.some(({ known }) => known?.untested) && { untested: reports.flatMap(({ known }) => known?.untested ?? []) }),
-        ...(reports.some(({ known }) => known?.renamed) && { renamed: reports.flatMap(({ known }) => known?.renamed ?? []) }),
+        ...(reports.some(({ known }) => known?.untested) && {
+          untested: reports.flatMap(({ known }) => known?.untested ?? []),
+        }),
+        ...(reports.some(({ known }) => known?.renamed) && {
+          renamed: reports.flatMap(({ known }) => known?.renamed ?? []),
+        }),
         ...(reports.some(({ known }) => known?.isCoarse) && { isCoarse: true }),
       },
     }),

@@ -1,6 +1,5 @@
 /** The scorecard as every format shows it: a mark in each cell, and one numbered footnote for each reason. */
 
-import { cellsOfViolation, violationsOn } from "../failure-cells.ts";
 import {
   type CellState,
   type CellTrial,
@@ -9,6 +8,7 @@ import {
   SITUATIONS,
   type SituationId,
 } from "../../model/run/scorecard.ts";
+import { cellsOfViolation, violationsOn } from "../failure-cells.ts";
 import { isJourneyRun, isKeylessRun, splitId } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
 import { resultOf } from "./failures/known-text.ts";
@@ -142,7 +142,9 @@ function isBlocking({ route, state }: RouteRow, report: Report): boolean {
 function markOf({ situation, state, trials, reason }: ScoreCell, row: RouteRow, report: Report): Mark {
   const failed = trials.filter(({ result }) => result === "failed");
   if (state === "limit" && failed.length > 0 && report.failsOnLimits) return "fail";
-  const isUnconfirmed = report.known?.untested?.some((one) => one.route === row.route && one.trial && one.reason === reason);
+  const isUnconfirmed = report.known?.untested?.some(
+    (one) => one.route === row.route && one.trial && one.reason === reason,
+  );
   if (state === "undecided" && isUnconfirmed && resultOf(report) !== "inconclusive") return "known";
   if (state !== "fail" || report.known === undefined) return inRun(CELL_MARKS[state], report);
   const isAllKnown =
@@ -155,8 +157,14 @@ function markOf({ situation, state, trials, reason }: ScoreCell, row: RouteRow, 
 
 /** Whether a known failure of a journey explains the cell, and no new one has its trial there. */
 function isKnownCell(situation: SituationId, { route }: RouteRow, report: Report): boolean {
-  const all = violationsOn(report, route).map((one) => ({ isOld: isKnown(report, one), cells: cellsOfViolation(report, one) }));
-  return all.some(({ isOld, cells }) => isOld && cells.includes(situation)) && all.every(({ isOld, cells }) => isOld || cells[0] !== situation);
+  const all = violationsOn(report, route).map((one) => ({
+    isOld: isKnown(report, one),
+    cells: cellsOfViolation(report, one),
+  }));
+  return (
+    all.some(({ isOld, cells }) => isOld && cells.includes(situation)) &&
+    all.every(({ isOld, cells }) => isOld || cells[0] !== situation)
+  );
 }
 
 /** A trial of an operation has the name of its scenario. */

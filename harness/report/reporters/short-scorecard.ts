@@ -6,7 +6,11 @@ import type { Scorecard, ScoreRow } from "./scorecard.ts";
 export const SUMMARY_LINES_MAX = 40;
 
 /** Returns the lines of the longest scorecard that fits into `room`. Rows that passed are folded first. */
-export function fittedLines(card: Scorecard, room: number, linesOf: (card: Scorecard) => readonly string[]): readonly string[] {
+export function fittedLines(
+  card: Scorecard,
+  room: number,
+  linesOf: (card: Scorecard) => readonly string[],
+): readonly string[] {
   const ranked = card.rows.toSorted((one, other) => rankOf(one) - rankOf(other));
   let lines = linesOf(card);
   for (let count = Math.min(ranked.length - 1, room); count > 0 && lines.length > room; count -= 1)
@@ -31,7 +35,13 @@ function withRows(card: Scorecard, kept: readonly ScoreRow[]): Scorecard {
     }));
   const others = card.rows.filter((row) => !kept.includes(row));
   const rest = [...grouped(others, ({ mark }) => mark)].map(
-    ([mark, { length }]): ScoreRow => ({ route: counted(length, "more route"), mark, text: "see report.html", repeat: undefined, cells: [] }),
+    ([mark, { length }]): ScoreRow => ({
+      route: counted(length, "more route"),
+      mark,
+      text: "see report.html",
+      repeat: undefined,
+      cells: [],
+    }),
   );
   return { ...card, rows: [...rows, ...rest], footnotes: used.flatMap((one) => card.footnotes[one - 1] ?? []) };
 }

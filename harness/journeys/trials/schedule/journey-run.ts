@@ -13,6 +13,7 @@ import { RouteRun } from "../../play/route-run.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } from "../../record/find-writers.ts";
+import { withMeasuredKeys } from "../../record/identity/measured-keys.ts";
 import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
@@ -186,7 +187,8 @@ export class JourneyRun {
     const recorded = this.#adopted ?? (await this.#recordTest());
     this.#adopted = undefined;
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
-    const all = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
+    const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
+    const all = await withMeasuredKeys(this, this.file, named);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(
@@ -263,7 +265,7 @@ export class JourneyRun {
     const all = sequenceOf(request, recorded);
     const facts = await factsOf(writer, all, this.name, this.#roles);
     const run = new RouteRun(plays, facts, this.agenda.findingsOf(request.name));
-    return { request, run, all, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
+    return { request, run, all, recorded, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
   }
 
   async routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {

@@ -32,7 +32,10 @@ export class Recheck {
     const [journey, { failures, checkedRoutes }] = [this.#journey, this.#saved];
     const open = new Set(failures.map((trials) => trials.filter((one) => one.journey === journey.name)));
     const wanted = [...checkedRoutes, ...[...open].flat().flatMap(({ route, partners }) => [route, ...partners])];
-    await journey.begin(({ route }) => wanted.includes(route), () => undefined);
+    await journey.begin(
+      ({ route }) => wanted.includes(route),
+      () => undefined,
+    );
     journey.agenda.isCatchingUp = true;
     for (const name of checkedRoutes.flatMap((route) => this.#requestsTo(route)))
       await this.#on(name, async (route) => {
@@ -41,7 +44,8 @@ export class Recheck {
     // Crashes come last, because they may end the sessions of the recording.
     for (const isCrash of [false, true])
       for (const trials of open)
-        if (await this.#hasFailure(trials.filter(({ cells }) => (cells[0] === "crash") === isCrash))) open.delete(trials);
+        if (await this.#hasFailure(trials.filter(({ cells }) => (cells[0] === "crash") === isCrash)))
+          open.delete(trials);
     for (const phase of PHASES)
       for (const trial of [...open].flat()) if (trial.cells.includes(phase.situation)) await this.#play(trial, phase);
     for (const trial of [...open].flat()) await this.#search(trial);
@@ -56,7 +60,8 @@ export class Recheck {
       await this.#on(trial.request, async (route) => {
         await route.run.control();
         if (!(await this.#prepare(route, trial))) return;
-        for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1) hasFailed = await failsAgain(route.run, trial);
+        for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1)
+          hasFailed = await failsAgain(route.run, trial);
       });
     }
     return hasFailed;
@@ -65,7 +70,8 @@ export class Recheck {
   async #prepare(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {
     const { run } = route;
     // Such a route now promises nothing about a repeat, so only its cell can say what a run would.
-    const isUnpromised = !run.plays.requestOf(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
+    const isUnpromised =
+      !run.plays.requestOf(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
     if (isUnpromised && trial.plan.kind === "repeat" && trial.plan.start === undefined) {
       this.#unprepared.set(trial, "a repeat runs again, and the request has no key");
       return false;
@@ -96,7 +102,9 @@ export class Recheck {
     for (const name of this.#requestsOf(trial))
       await this.#on(name, (route) => {
         // Hide the other routes. Otherwise `--quick` could leave a shared job to one that does not get this phase.
-        const involved = [...this.#journey.routes].filter(([, one]) => one === route || trial.partners.includes(one.request.route));
+        const involved = [...this.#journey.routes].filter(
+          ([, one]) => one === route || trial.partners.includes(one.request.route),
+        );
         return new PhaseRunner({ agenda, routes: new Map(involved) }, [route], this.#isQuick).run([phase]);
       });
   }

@@ -1,9 +1,10 @@
 /** What a comparison with earlier reports (`--known`) found, one line for each fact. */
-import { fewNames } from "../few-names.ts";
-import { toldCauses } from "./told-causes.ts";
+
 import { grouped } from "../../../core/grouped.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
+import { fewNames } from "../few-names.ts";
+import { toldCauses } from "./told-causes.ts";
 
 type Known = NonNullable<Report["known"]>;
 
@@ -35,7 +36,10 @@ export function failureCounts(report: Report): string {
   const known = causes.filter(({ isKnown }) => isKnown).length;
   // A report lists only the first violations of an invariant, and the new one may be a later one.
   const fresh = Math.max(causes.length - known, Math.sign(report.known?.new.length ?? 0));
-  const counts = [fresh === 0 ? "no new failure" : counted(fresh, "new failure"), known > 0 && counted(known, "known failure")];
+  const counts = [
+    fresh === 0 ? "no new failure" : counted(fresh, "new failure"),
+    known > 0 && counted(known, "known failure"),
+  ];
   return counts.filter(Boolean).join(", ");
 }
 
@@ -47,18 +51,25 @@ export function knownLines({ known, verdict, scenarios }: Report, eachMax = Infi
     new: fresh,
     fixed: known.fixed.map(named),
     "newly untested": untestedLines(known),
-    "known, but not confirmed": (known.untested ?? []).flatMap(({ route, trial, reason }) => (trial ? `${route} with ${trial}: ${reason}` : [])),
-    "known, in a renamed table": (known.renamed ?? []).map(({ route, from, to }) => `${route} writes ${to} instead of ${from}`),
+    "known, but not confirmed": (known.untested ?? []).flatMap(({ route, trial, reason }) =>
+      trial ? `${route} with ${trial}: ${reason}` : [],
+    ),
+    "known, in a renamed table": (known.renamed ?? []).map(
+      ({ route, from, to }) => `${route} writes ${to} instead of ${from}`,
+    ),
   };
   const changes = Object.entries(lists).flatMap(([label, all]) => {
-    const shown = all.length > eachMax ? [...all.slice(0, eachMax - 1), `${all.length - eachMax + 1} more, in report.html`] : all;
+    const shown =
+      all.length > eachMax ? [...all.slice(0, eachMax - 1), `${all.length - eachMax + 1} more, in report.html`] : all;
     return shown.map((line) => `${label}: ${line}`);
   });
   if (fresh.length > 0) return [...changes, ...(isKnownElsewhere(known, scenarios) ? [PERHAPS_KNOWN] : [])];
   return [
     ...(known.isCoarse ? [COARSE] : []),
     ...changes,
-    ...(known.fixed.length > 0 ? ["run `idemproof known --save`, so that a run fails if the fixed ones come back"] : []),
+    ...(known.fixed.length > 0
+      ? ["run `idemproof known --save`, so that a run fails if the fixed ones come back"]
+      : []),
     ...(verdict === "fail" ? ["nothing new: every violation is in the known reports"] : []),
   ];
 }
@@ -75,9 +86,7 @@ function untestedLines({ untested = [] }: Known): readonly string[] {
 /** One for each trial, with all that is new in it. */
 function newLines(known: Known): readonly string[] {
   const trials = grouped(known.new, (one) => (one.trial === undefined ? one : `${one.operation} ${one.trial}`));
-  return [...trials.values()].map(
-    (all) => named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") }),
-  );
+  return [...trials.values()].map((all) => named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") }));
 }
 
 const COARSE =

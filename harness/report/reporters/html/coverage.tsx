@@ -54,9 +54,7 @@ export function Remarks({ report, isGapShown }: { report: Report; isGapShown?: b
   const notes = [...serverErrors, ...(isGapShown ? [] : leftOutOfRoutes(report)), ...others].map(
     (note) => `Note: ${note}`,
   );
-  return (
-    <Facts facts={[...partsLines(report).map(sentence), ...remarks.map(remarkText), ...notes]} />
-  );
+  return <Facts facts={[...partsLines(report).map(sentence), ...remarks.map(remarkText), ...notes]} />;
 }
 
 export function isGap({ kind }: Remark): boolean {

@@ -1,12 +1,12 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 
-import { Changes } from "./changes.tsx";
-import { counted } from "../counted.ts";
-import { failureCounts } from "../failures/known-text.ts";
 import type { Story } from "../../failures/story.ts";
 import type { Report } from "../../report.ts";
+import { counted } from "../counted.ts";
+import { failureCounts } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
 import { toldCauses } from "../failures/told-causes.ts";
+import { Changes } from "./changes.tsx";
 import { Checked } from "./checked.tsx";
 import { documentOf } from "./document.tsx";
 import { CauseSection } from "./failures/cause-section.tsx";
@@ -47,7 +47,8 @@ function pageOf({ report, stories }: PageProps): string {
   });
   const { verdict, shard, known } = report;
   const title =
-    (known && causes[0] ? failureCounts(report) : causes[0]?.headline) ?? (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
+    (known && causes[0] ? failureCounts(report) : causes[0]?.headline) ??
+    (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
   const sections = causes.map(({ cause, story }, index) => {
     const following = causes[index + 1];
     const next = following && {

@@ -1,11 +1,11 @@
 /** The first screen of a run without a failure: what the run proves, and what it leaves open. */
 
-import { knownLines, resultOf } from "../failures/known-text.ts";
 import type { VNode } from "preact";
 import { isJourneyRun, isKeylessRun } from "../../parts/report-parts.ts";
 import { shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
+import { knownLines, resultOf } from "../failures/known-text.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";

@@ -36,7 +36,9 @@ export function scorecardMarkdown(report: Report, card: Scorecard): readonly str
 
 export function keysMarkdown(report: Report): readonly string[] {
   const keys = keyRows(report).map((row) => row.map(cell));
-  return keys.length === 0 ? [] : [...[KEY_HEADINGS.map(sentence), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow), ""];
+  return keys.length === 0
+    ? []
+    : [...[KEY_HEADINGS.map(sentence), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow), ""];
 }
 
 function raised(footnote: number | undefined): string {

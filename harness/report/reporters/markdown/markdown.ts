@@ -1,6 +1,5 @@
 /** The report for pull requests and job summaries. */
 
-import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { contractText } from "../../contract-text.ts";
 import { hasContract, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
@@ -21,6 +20,7 @@ import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 import { allNotes } from "../route-rows.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
+import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
@@ -41,7 +41,9 @@ export function markdownReport(given: Report): string {
   const others = causes.filter((one) => !known.includes(one)).flatMap(causeSection);
   const rest = [...details(report), ...others, ...limits(report)];
   const lines = [
-    ...(resultOf(report) === "pass" ? [...passSummary(report), ...folded("All results", rest)] : [...head(report), ...rest]),
+    ...(resultOf(report) === "pass"
+      ? [...passSummary(report), ...folded("All results", rest)]
+      : [...head(report), ...rest]),
     ...folded(`${MARKS.known} ${counted(known.length, "known failure")}`, known.flatMap(causeSection)),
   ];
   return `${lines.join("\n")}\n`;
@@ -74,9 +76,15 @@ function passSummary(report: Report): readonly string[] {
   ];
   const more = remarks.length - REMARKS_SHOWN_MAX;
   const above = head(report, CHANGES_SHOWN_MAX);
-  const below = listed([watchedText(report), ...remarks.slice(0, REMARKS_SHOWN_MAX), ...(more > 0 ? [counted(more, "more remark")] : [])]);
+  const below = listed([
+    watchedText(report),
+    ...remarks.slice(0, REMARKS_SHOWN_MAX),
+    ...(more > 0 ? [counted(more, "more remark")] : []),
+  ]);
   const room = SUMMARY_LINES_MAX - FOLD_LINES - above.length - below.length;
-  const table = report.routes ? fittedLines(scorecardOf(report), room, (card) => scorecardMarkdown(report, card)) : summary(report);
+  const table = report.routes
+    ? fittedLines(scorecardOf(report), room, (card) => scorecardMarkdown(report, card))
+    : summary(report);
   return [...above, ...(table.length <= room ? table : []), ...below];
 }
 
@@ -217,17 +225,17 @@ function limits(report: Report): readonly string[] {
 }
 
 function causeSection(cause: ToldCause): readonly string[] {
-    const { title, others, isAdvice, isKnown } = cause;
-    const permit = permitText(shownFailure(cause));
-    return [
-      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}`,
-      "",
-      ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
-      ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
-      ...causeMarkdown(cause),
-      ...(permit === "" ? [] : [`${cell(permit)}.`, ""]),
-      ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
-      ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
-      ...(others.length === 0 ? [] : [""]),
-    ];
+  const { title, others, isAdvice, isKnown } = cause;
+  const permit = permitText(shownFailure(cause));
+  return [
+    `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}`,
+    "",
+    ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
+    ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
+    ...causeMarkdown(cause),
+    ...(permit === "" ? [] : [`${cell(permit)}.`, ""]),
+    ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
+    ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
+    ...(others.length === 0 ? [] : [""]),
+  ];
 }

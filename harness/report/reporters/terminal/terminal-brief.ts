@@ -1,6 +1,5 @@
 /** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
 
-import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import pc from "picocolors";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
@@ -18,6 +17,7 @@ import { type Remark, remarksOf, remarkText } from "../remarks.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
 import { notesOfRoutes } from "../route-rows.ts";
 import { isSaidIn, type Scorecard, scorecardOf, withoutScorecard } from "../scorecard.ts";
+import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { isResponsesOnly, watchedText } from "../watched-text.ts";
 import { withFewFootnotes } from "./few-footnotes.ts";
@@ -76,7 +76,11 @@ export function briefReport(given: Report, options: TerminalOptions): string {
       : details.slice(0, REMARK_LINES_MAX - remarks.length);
   const changes = knownLines(report, CHANGES_SHOWN_MAX).map((line) => colors.bold(line));
   const above = [...changes, ...(changes.length > 0 ? [""] : []), ...failureLines(report, options, colors), ...titles];
-  const tables = [...gridLines(card, colors, true), ...footnotes, ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX)];
+  const tables = [
+    ...gridLines(card, colors, true),
+    ...footnotes,
+    ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX),
+  ];
   const below = [
     watchedLine(report, lists.flat().length + details.length - remarks.length - shown.length, colors),
     ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
@@ -88,7 +92,10 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...end,
   ];
   const left = result === "pass" && report.known ? SUMMARY_LINES_MAX - above.length - below.length : Infinity;
-  const fitted = tables.length <= left ? tables : fittedLines(card, left, (one) => [...gridLines(one, colors, true), ...packedFootnoteLines(one)]);
+  const fitted =
+    tables.length <= left
+      ? tables
+      : fittedLines(card, left, (one) => [...gridLines(one, colors, true), ...packedFootnoteLines(one)]);
   return `${[...above, ...fitted, ...below].join("\n")}\n`;
 }
 
