@@ -27,14 +27,9 @@ export function mixedOperationsIn(comparison: Comparison): Finding | null {
 
 /** Detects a different request without a key that does not run. Its planner has ruled out a business reason for that. */
 function lostOperation(comparison: Comparison): Finding | null {
-  const { reading, status } = comparison.trial.end.responses.at(-1) ?? {};
-  const facts = { work: "lacking", expected: "a second execution" } as const;
-  if (reading !== "success" && formIn(comparison.trial) === "withoutKey") {
-    const actual = `a different request without a key gets ${status}, as if it had a used key`;
-    return { ...facts, kind: "valid-request-refused", told: "refusal-after-failure", actual };
-  }
+  const finding = replayOfOtherRequest(comparison);
   const actual = "a different request without a key gets a success, and is not executed";
-  return replayOfOtherRequest(comparison) && { ...facts, kind: "missing-effect", told: "success", actual };
+  return finding && { ...finding, actual, expected: "a second execution" };
 }
 
 /**

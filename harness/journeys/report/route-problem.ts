@@ -53,8 +53,8 @@ export function problemOf(outcome: Outcome): string {
     return "the request took effect and used up a limit, so its retry was refused";
   if (name === JOB_AFTER_ITS_END.name && worst)
     return `its finished job ran again a minute later (${figuresOf(outcome, worst)})`;
-  if (trial.kind === "variation" && formIn(trial) && !worst)
-    return `a different request without a key ${kind === "missing-effect" ? "got a success, but nothing was done" : "was refused as a repeat"}`;
+  if (kind === "not-refused" && formIn(trial))
+    return "a different request without a key got a success, but nothing was done";
   if (kind === "not-refused" && hasNewKey(trial))
     return "a request with a new key got the response of an earlier one, and nothing was done";
   if (kind === "valid-request-refused" && hasNewKey(trial))

@@ -54,12 +54,12 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
   }
   // The service may derive a missing key from some fields or from the path. Only the owner knows whether that is right.
   const mayBeDerived = hasRun || untried.length > 0 || request.route.includes(":id");
-  if (!mayBeDerived) return lost.slice(0, 1).map(({ other }) => planOf(route, bare(request), other));
-  return asAnswered(
-    route,
-    bare(request),
-    lost.flatMap(({ other, isSuccess }) => (isSuccess ? other : [])),
-  );
+  const ignored = lost.flatMap(({ other, isSuccess }) => (isSuccess ? other : []));
+  if (mayBeDerived) return asAnswered(route, bare(request), ignored);
+  // A refusal loses nothing, because the client hears of it.
+  if (ignored.length < lost.length)
+    route.run.noteGap("payload", "partial", "only the first request without a key runs, and the next one is refused");
+  return ignored.slice(0, 1).map((other) => planOf(route, bare(request), other));
 }
 
 /** Finds the fields whose change creates another object alone, but gets the first object after the recorded request. */
