@@ -35,3 +35,8 @@ test("every package that comes with an installation accepts the oldest Node.js t
 test("the built command can be executed, as `npx idemproof` in a checkout needs it", async () => {
   await access(join(packageRoot, "dist", "harness", "cli", "main.js"), constants.X_OK);
 });
+
+test("`files` has no negated glob, of which npm 12 would make a rule for each match", async () => {
+const { files } = (await read("package.json")) as { files: string[] };
+expect(files.filter((one) => /^!.*[*{]/.test(one))).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PROJECT, runProcess } from "./testing/command.ts";
@@ -35,4 +35,15 @@ test("the build keeps a current dist, and never a stale one", async () => {
 
   writeFileSync(source, "export const value: string = 2;");
   expect([await build(), await build()]).toEqual([1, 1]);
+});
+
+test("an install from Git compiles no test and no tool, and only the types that the API needs", async () => {
+const compilerOptions = { rootDir: ".", outDir: "dist", lib: ["es5"], types: [], declaration: true, sourceMap: true };
+const sources = ["cli/main", "cli/main.test", "api/index", "dev/tool"].map((name) => [`harness/${name}.ts`, "export {};"]);
+const directory = await temporaryFiles({
+"tsconfig.json": JSON.stringify({ compilerOptions, include: ["harness"] }),
+...Object.fromEntries(sources), "scenarios/README.md": "", "targets/README.md": "" });
+const env = { PATH: `${join(PROJECT, "node_modules", ".bin")}:${process.env["PATH"]}`, _PACOTE_NO_PREPARE_: "git" };
+await runProcess(process.execPath, [join(PROJECT, "harness/dev/build.mjs")], { directory, env });
+expect(readdirSync(join(directory, "dist/harness"), { recursive: true }).sort()).toEqual(["api", "api/index.d.ts", "api/index.js", "cli", "cli/main.js"]);
 });

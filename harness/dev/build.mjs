@@ -4,13 +4,28 @@
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const STAMP = join("dist", ".stamp");
 const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json", "node_modules/typescript/package.json"];
+/**
+ * What `npm pack` leaves out of `dist`. These patterns cannot stand in `files` of package.json: there, npm 12 makes a
+ * rule of each matching file, and tests each file against each rule for many minutes.
+ */
+const NOT_PACKED = `.*
+*.map
+*.test.*
+/harness/dev
+/scenarios/*.d.ts
+/harness/@(bench|burst|cli|client|detect|environment|faults|init|journeys|judge|load|plan|probes|recordings|runner|store-proxy|stores|terminal)/**/*.d.ts
+!/harness/load/report/*.d.ts
+/harness/report/@(advice|reporters)/**/*.d.ts
+`;
+/** The files whose types a user can import. */
+const EXPORTED = ["../harness/api/index.ts", "../harness/api/vitest.ts", ...["reference", "zoo", "claims", "stores"].map((name) => `../targets/${name}/**/*.ts`)];
 
-/** npm sets this while it builds a package that is installed from git. Checking types is most of the compiler's work. */
+/** npm sets this while it builds a package that is installed from Git. */
 const isForUser = process.env["_PACOTE_NO_PREPARE_"] !== undefined;
 
 const code = ["harness", "scenarios", "targets"].flatMap(filesIn).filter((path) => /\.([cm]?ts|tsx|mjs)$/.test(path));
@@ -24,14 +39,33 @@ const stamp = () => `${sources} ${digestOf(filesIn("dist"))}\n`;
 
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
   rmSync("dist", { recursive: true, force: true });
-  const { status, error } = spawnSync("tsc", isForUser ? ["--noCheck", "--sourceMap", "false"] : [], {
-    stdio: "inherit",
-  });
-  if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
-  if (status !== 0) process.exit(1);
+  if (isForUser) {
+// Types take most of the compiler's time, and only the declarations need them.
+compileShipped({ declaration: false, noResolve: true, types: [] });
+compileShipped({ emitDeclarationOnly: true }, EXPORTED);
+} else compile([]);
+writeFileSync(join("dist", ".npmignore"), NOT_PACKED);
   for (const path of python) cpSync(path, join("dist", path));
   chmodSync("dist/harness/cli/main.js", 0o755);
   writeFileSync(STAMP, stamp());
+}
+
+/** @type {(options: object, include?: readonly string[]) => void} */
+function compileShipped(options, include) {
+const path = join("dist", "tsconfig.json");
+const compilerOptions = { noCheck: true, sourceMap: false, ...options };
+const exclude = ["../harness/dev", "../**/*.test.*"];
+mkdirSync("dist", { recursive: true });
+writeFileSync(path, JSON.stringify({ extends: "../tsconfig.json", compilerOptions, include, exclude }));
+compile(["--project", path]);
+rmSync(path);
+}
+
+/** @param {readonly string[]} args */
+function compile(args) {
+const { status, error } = spawnSync("tsc", args, { stdio: "inherit" });
+if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
+if (status !== 0) process.exit(1);
 }
 
 /** @type {(folder: string) => string[]} */
