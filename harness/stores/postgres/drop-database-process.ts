@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import { SERVER_VARIABLE } from "./existing-server.ts";
-import { openServerSession } from "./server-session.ts";
+import { openServerSession, suiteRoleOf } from "./server-session.ts";
 import type { PostgresSession } from "./session.ts";
 
 const CONNECT_MS = 3_000;
@@ -19,7 +19,8 @@ const OTHERS = `
   select coalesce(usename, 'the server') as name, application_name as application from pg_stat_activity
   where datname = $1 and (usesysid is null or not pg_has_role(usesysid, 'usage')) limit 1`;
 
-const RELATED = "select datname as name from pg_database where strpos(datname, $1) > 0 and datname::text <> $1";
+const RELATED = `select datname as name, datistemplate as "isTemplate" from pg_database
+  where (strpos(datname, $1) > 0 or datdba = to_regrole($2)) and datname::text <> $1`;
 
 const [, , name = ""] = process.argv;
 try {
@@ -45,10 +46,20 @@ async function dropThroughPoolers(database: string, url: string): Promise<void> 
 async function drop(database: string, url: string): Promise<void> {
   await using session = await openServerSession(url, { connectMs: CONNECT_MS });
   await endCreators(session, database);
-  // A suite makes further databases, whose names contain the random name of this one.
-  const { rows } = await session.query<{ name: string }>(RELATED, [database]);
-  for (const { name } of /^idemproof_[\da-f]{16}$/.test(database) ? rows : [])
+  if (!/^idemproof_[\da-f]{16}$/.test(database)) return dropMain(session, database);
+  // A suite makes further databases. Its role owns them, or their names contain the random name of this one.
+  const role = suiteRoleOf(database);
+  const { rows } = await session.query<{ name: string; isTemplate: boolean }>(RELATED, [database, role]);
+  for (const { name, isTemplate } of rows) {
+    if (isTemplate) await session.query(`alter database ${session.escapeIdentifier(name)} is_template false`);
     await session.query(`drop database if exists ${session.escapeIdentifier(name)} with (force)`);
+  }
+  await dropMain(session, database);
+  const { rowCount } = await session.query("select from pg_roles where rolname = $1", [role]);
+  if (rowCount === 1) await session.query(`drop owned by ${role}; drop role ${role}`);
+}
+
+async function dropMain(session: PostgresSession, database: string): Promise<void> {
   const sql = `drop database if exists ${database} with (force)`;
   const end = performance.now() + OTHERS_MS;
   for (;;) {

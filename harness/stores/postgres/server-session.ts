@@ -31,6 +31,11 @@ export function withDatabase(url: string, name: string): string {
   return own.href;
 }
 
+/** The name of the temporary role under which a suite uses this database. */
+export function suiteRoleOf(database: string): string {
+  return `${database}_suite`;
+}
+
 const CERTIFICATE_CODES = [
   "DEPTH_ZERO_SELF_SIGNED_CERT",
   "SELF_SIGNED_CERT_IN_CHAIN",

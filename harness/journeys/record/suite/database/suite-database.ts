@@ -2,6 +2,8 @@
 
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
+import { messageOf } from "../../../../core/fail.ts";
+import { warn } from "../../../../core/warning.ts";
 import { type Backend, urlOf } from "../../../../environment/backend.ts";
 import { SerialQueue } from "../../../../environment/serial-queue.ts";
 import type { StartedStore } from "../../../../environment/store.ts";
@@ -10,12 +12,14 @@ import { STORES } from "../../../../stores/list.ts";
 import { openServerSession, withDatabase } from "../../../../stores/postgres/server-session.ts";
 import { PostgresSession } from "../../../../stores/postgres/session.ts";
 import { ownDatabaseFor, refusalOf } from "./shared-server.ts";
+import { SuiteRole } from "./suite-role.ts";
 import { type SessionRules, TappedSession } from "./tapped-session.ts";
 import { RELATION_NAMES, type RowSource } from "./test-rows.ts";
 import { isNamedByHook, WriteWindows } from "./write-window.ts";
 
 /** How long a reading waits for a running statement of the test. */
 const BUSY_MS = 500;
+const CHANGES_DATABASES = /\b(create|drop|alter)\s+database\b/i;
 const DATABASES = "select datname as name from pg_database";
 
 export class SuiteDatabase implements Disposable {
@@ -30,22 +34,29 @@ export class SuiteDatabase implements Disposable {
   activeAt = 0;
   /** The URL of the server, if it belongs to the user. */
   readonly #shared: string | undefined;
+  /** The role of the suite on the user's server. Without one, a filter checks each statement. */
+  #role: SuiteRole | undefined;
+  /** The prepared database of the role for each name that the suite has asked for. */
+  readonly #prepared = new Map<string, Promise<string>>();
   #sessions: TappedSession[] = [];
   /** By process, or by "" for all: the database of its last session that has ended. */
   readonly #lastDatabases = new Map<string, string>();
   readonly #rules: SessionRules = {
     open: async (wanted, user) => {
+      if (this.#role) return { database: await this.#databaseOf(this.#role, wanted), user: this.#role.name };
       if (!this.#shared) await this.#createUser(user);
       // Some suites keep their tables in the database `postgres`, so they get a migrated copy for it too.
       const name = this.#shared || (wanted === "postgres" && this.#known) ? ownDatabaseFor(wanted, this.#main) : wanted;
       await this.#create(name);
-      return name;
+      return { database: name, user };
     },
+    rewritten: (sql) => this.#role?.rewritten(sql) ?? sql,
     // Until the first reset, only the service and its migration are connected.
-    refusalOf: (sql) => (this.#shared && this.#known ? refusalOf(sql, this.#main) : undefined),
-    completed: (...statement) => {
+    refusalOf: (sql) => (this.#shared && this.#known && !this.#role ? refusalOf(sql, this.#main) : undefined),
+    completed: (session, sql, hasChangedRows) => {
+      if (CHANGES_DATABASES.test(sql)) this.#prepared.clear();
       this.activeAt = performance.now();
-      this.windows.note(...statement);
+      this.windows.note(session, sql, hasChangedRows);
     },
   };
   readonly #tap = createServer({ noDelay: true }, (client) => {
@@ -71,13 +82,25 @@ export class SuiteDatabase implements Disposable {
       this.relations = new Set((await session.query(RELATION_NAMES)).rows.map(({ name }) => name));
     }
     await using admin = await this.#openAdmin();
-    await admin.query("select pg_terminate_backend(pid, 1000) from pg_stat_activity where datname = $1", [main]);
+    const disconnect = () =>
+      admin.query("select pg_terminate_backend(pid, 1000) from pg_stat_activity where datname = $1", [main]);
+    // A session of the service may hold a lock on a table that the role is about to get.
+    const role = isFirst && this.#shared ? await disconnect().then(() => this.#createRole()) : this.#role;
+    const ofRole = (await role?.databases()) ?? [];
+    await disconnect();
     const names = async (): Promise<string[]> => (await admin.query(DATABASES)).rows.map(({ name }) => name);
-    const isOwn = (name: string) => (this.#shared ? name.includes(main) : !/^(postgres|template[01])$/.test(name));
+    const isOwn = (name: string) =>
+      this.#shared ? name.includes(main) || ofRole.includes(name) : !/^(postgres|template[01])$/.test(name);
     for (const name of isFirst ? [] : await names())
-      if (isOwn(name) && name !== template)
+      if (isOwn(name) && name !== template) {
+        await admin.query(`alter database ${admin.escapeIdentifier(name)} is_template false`);
         await admin.query(`drop database ${admin.escapeIdentifier(name)} with (force)`);
-    await admin.query(`create database ${isFirst ? template : main} template ${isFirst ? main : template}`);
+      }
+    await admin.query(
+      `create database ${isFirst ? template : main} template ${isFirst ? main : template} ${isFirst ? "" : this.#owner}`,
+    );
+    this.#role = role;
+    this.#prepared.clear();
     this.#known = new Set(await names());
     this.#forgetEnded();
     this.#lastDatabases.clear();
@@ -133,6 +156,33 @@ export class SuiteDatabase implements Disposable {
     return `${this.#main}_template`;
   }
 
+  get #owner(): string {
+    return this.#role ? `owner ${this.#role.name}` : "";
+  }
+
+  #createRole(): Promise<SuiteRole | undefined> {
+    return SuiteRole.create(this.#shared ?? "", this.#main).catch((error: unknown) => {
+      warn(
+        `the suite runs with all rights of the user of --database, because a temporary role does not work there (${messageOf(error)}). Only a filter of statements protects the other databases, and it may miss one. Give that user CREATEROLE, and let new roles log in`,
+      );
+      return undefined;
+    });
+  }
+
+  /** A database that the suite has created keeps its name. */
+  #databaseOf(role: SuiteRole, wanted: string): Promise<string> {
+    const prepare = async (): Promise<string> => {
+      const name = (await role.databases()).includes(wanted) ? wanted : ownDatabaseFor(wanted, this.#main);
+      await this.#create(name);
+      // If the suite has dropped or locked the database, the server tells it so.
+      await this.#queue.run(() => role.prepare(name)).catch(() => undefined);
+      return name;
+    };
+    const prepared = this.#prepared.get(wanted) ?? prepare();
+    this.#prepared.set(wanted, prepared);
+    return prepared;
+  }
+
   #tapped(store: StartedStore): StartedStore {
     const start: StartedStore["start"] = async (...args) => {
       const server = await store.start(...args);
@@ -150,7 +200,7 @@ export class SuiteDatabase implements Disposable {
     if (this.#known === undefined || this.#known.has(name)) return;
     const create = async (): Promise<void> => {
       await using admin = await this.#openAdmin();
-      await admin.query(`create database ${admin.escapeIdentifier(name)} template ${this.#template}`);
+      await admin.query(`create database ${admin.escapeIdentifier(name)} template ${this.#template} ${this.#owner}`);
     };
     // If the suite has created it, that is right too. The server tells the suite any other error.
     await this.#queue.run(create).catch(() => undefined);

@@ -2,7 +2,9 @@
  * One connection of a suite to PostgreSQL. Between two statements of the test, Idemproof can send its own on it. Only
  * so can it see the rows of a transaction that the test never commits, whatever the driver.
  */
+
 import { connect, type Socket } from "node:net";
+import { messageOf } from "../../../../core/fail.ts";
 import { BodyReader, type Message, MessageReader, message } from "../../../../stores/postgres/messages.ts";
 
 /** The codes of the requests for TLS and for GSSAPI encryption. */
@@ -26,8 +28,10 @@ interface OwnQuery {
 
 /** What a session tells the server's tap, and asks of it. */
 export interface SessionRules {
-  /** The login waits for this. It resolves to the database that the session gets in place of the wanted one. */
-  open(database: string, user: string): Promise<string>;
+  /** The login waits for this. It resolves to the database and the user that the session really gets. */
+  open(database: string, user: string): Promise<{ readonly database: string; readonly user: string }>;
+  /** Returns the SQL that the server gets in place of the client's. */
+  rewritten(sql: string): string;
   /** Returns why a statement must not reach the server, or undefined if it may. */
   refusalOf(sql: string): string | undefined;
   completed(session: TappedSession, sql: string, hasChangedRows: boolean): void;
@@ -117,7 +121,7 @@ export class TappedSession {
       if (one.type === "") return void this.#begin(one);
       const refusal = this.#rules.refusalOf(this.#noteStatement(one));
       if (refusal !== undefined) return void this.#client.end(message("E", `SFATAL\0C42501\0M${refusal}\0`));
-      passed.push(one.bytes);
+      passed.push(this.#rewritten(one));
       if ("QSF".includes(one.type)) this.#awaited += 1;
       if ("QSFPBED".includes(one.type)) this.#isInBatch = "PBED".includes(one.type);
       this.#hasSaidGoodbye = one.type === "X";
@@ -138,6 +142,15 @@ export class TappedSession {
     return sql;
   }
 
+  #rewritten(one: Message): Buffer {
+    if (!"QP".includes(one.type)) return one.bytes;
+    // Latin-1 keeps every byte. A Parse message has the name of its statement before the SQL.
+    const fields = new BodyReader(one).rest().toString("latin1").split("\0");
+    const at = Number(one.type === "P");
+    const sql = this.#rules.rewritten(fields[at] ?? "");
+    return sql === fields[at] ? one.bytes : message(one.type, Buffer.from(fields.with(at, sql).join("\0"), "latin1"));
+  }
+
   #begin(first: Message): void {
     const body = new BodyReader(first);
     if (ENCRYPTION.includes(body.int32())) return void this.#client.write("N");
@@ -148,11 +161,16 @@ export class TappedSession {
     this.#ofClient.beginTyped();
     // A request to cancel a statement has no parameters.
     if (!parameters.has("user")) return void this.#server.write(first.bytes);
-    void this.#rules.open(this.database, parameters.get("user") ?? "").then((database) => {
-      this.database = database;
-      const texts = Buffer.from(`${[...parameters.set("database", database)].flat().join("\0")}\0\0`);
-      this.#server.write(message("", Buffer.concat([first.bytes.subarray(VERSION.from, VERSION.to), texts])));
-    });
+    void this.#rules.open(this.database, parameters.get("user") ?? "").then(
+      ({ database, user }) => {
+        this.database = database;
+        const texts = Buffer.from(
+          `${[...parameters.set("database", database).set("user", user)].flat().join("\0")}\0\0`,
+        );
+        this.#server.write(message("", Buffer.concat([first.bytes.subarray(VERSION.from, VERSION.to), texts])));
+      },
+      (error: unknown) => this.#client.end(message("E", `SFATAL\0C08004\0M${messageOf(error)}\0`)),
+    );
   }
 
   #fromServer(bytes: Buffer): void {
