@@ -1,4 +1,5 @@
 /** Copies a folder of this machine into a volume of the stack. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { accessSync, constants, type Stats } from "node:fs";
@@ -7,6 +8,7 @@ import { basename, dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { PACK_LIMIT } from "../machine/program.ts";
 import { ownEnvironment } from "../process/reaper.ts";
 import { entriesOf, holdsData } from "./mounts.ts";
 import type { StackContainer } from "./stack-container.ts";
@@ -85,10 +87,15 @@ async function extract(
 ): Promise<void> {
   // macOS would add a file with the attributes of each file.
   const env = { ...ownEnvironment(), COPYFILE_DISABLE: "1" };
-  const tar = spawn("tar", ["-cf", "-", "--no-xattrs", "--no-recursion", "--null", "-T", "-"], { cwd, env });
+  const tar = spawn("tar", ["-cf", "-", "--no-xattrs", "--no-recursion", "--null", "-T", "-"], {
+    cwd,
+    env,
+    ...PACK_LIMIT,
+  });
   tar.stdin.on("error", () => undefined).end(paths.map((path) => `${path}\0`).join(""));
   const all = Promise.all([text(tar.stderr), once(tar, "close"), container.extract(tar.stdout, target)]);
-  const [errors] = await all.finally(() => tar.kill());
+  const [errors, [, signal]] = await all.finally(() => tar.kill());
+  if (signal !== null) throw new Error(`tar ended with ${signal} before it had copied ${cwd}`);
   // A running copy of the stack may change or delete files meanwhile.
   const problem = errors
     .split("\n")

@@ -2,9 +2,11 @@
  * The reaper starts this process at the end of a run, also after SIGKILL. It removes all that has the label of one
  * environment. If it fails, its last line is the reason.
  */
+
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { TOOL_LIMIT } from "../machine/program.ts";
 
 const ROUNDS_MAX = 50;
 /** The engine may still be creating something for a command that was killed. */
@@ -37,7 +39,7 @@ process.exit(1);
 /** Whether Compose still works on our file. On Linux the reaper has ended it. */
 function isCreating(): boolean {
   if (process.platform === "linux") return false;
-  const { stdout } = spawnSync("ps", ["-A", "-ww", "-o", "args="], { encoding: "utf8" });
+  const { stdout } = spawnSync("ps", ["-A", "-ww", "-o", "args="], { encoding: "utf8", ...TOOL_LIMIT });
   return stdout?.includes(`${project}.json`) ?? false;
 }
 
@@ -63,7 +65,7 @@ function removeAll(list: readonly string[], remove: readonly string[]): boolean 
 }
 
 function docker(args: readonly string[]): string {
-  const { status, stdout, stderr, error } = spawnSync("docker", args, { encoding: "utf8" });
+  const { status, stdout, stderr, error } = spawnSync("docker", args, { encoding: "utf8", ...TOOL_LIMIT });
   if (status !== 0) problem = error?.message ?? stderr.trim();
   return stdout ?? "";
 }

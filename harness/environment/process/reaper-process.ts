@@ -21,6 +21,8 @@ import type { FromReaper, StartCommand, ToReaper } from "./reaper-messages.ts";
 const GRACE_MS = 1_000;
 /** Limit for the last lines of a process to reach its log. */
 const LAST_LINES_MS = 1_000;
+/** Limit for the thread of the sandbox to finish a start, and to end. */
+const THREAD_MS = 5_000;
 /** A process that is ending may still write to its directory. */
 const REMOVE_TRIES = 20;
 /** The kernel uses the number of a process again only after all other numbers. */
@@ -141,7 +143,7 @@ function reapOrphans(): void {
 async function end(): Promise<void> {
   if (isEnding) return;
   isEnding = true;
-  await Promise.allSettled(starts);
+  await Promise.race([Promise.allSettled(starts), sleep(THREAD_MS)]);
   const running = () => [...kept.values()].filter(({ hasExited }) => !hasExited);
   for (const { pid, stopSignal } of running()) {
     signalGroup(pid, "SIGCONT");
@@ -155,6 +157,8 @@ async function end(): Promise<void> {
   for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
   for (const directory of directories) await remove(directory);
   if (process.connected) process.disconnect();
+  setTimeout(() => process.kill(process.pid, "SIGKILL"), THREAD_MS);
+  await opened?.close();
   process.exit(0);
 }
 

@@ -32,6 +32,9 @@ export interface KeptProcess {
   signal(signal: NodeJS.Signals): Promise<void>;
 }
 
+/** A reaper that takes longer to respond or to end is stuck. It is killed, and Idemproof cleans up in its place. */
+const STUCK_MS = 60_000;
+
 type Reply = Extract<FromReaper, { ok: true }>;
 
 export class Reaper implements AsyncDisposable {
@@ -125,16 +128,22 @@ export class Reaper implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isEnding = true;
     if (this.#process.connected) this.#process.send({ do: "end" } satisfies ToReaper);
-    await this.#gone;
+    await this.#limited(this.#gone, Math.max(0, ...this.#cleanups.map(({ limitMs = 0 }) => limitMs)));
+  }
+
+  #limited<Value>(work: Promise<Value>, extraMs = 0): Promise<Value> {
+    const timer = setTimeout(() => this.#process.kill("SIGKILL"), STUCK_MS + extraMs);
+    return work.finally(() => clearTimeout(timer));
   }
 
   #ask(message: ToReaper & { readonly id: number }): Promise<Reply> {
     this.#next += 1;
     if (this.#isGone) return Promise.reject(reaperLost());
-    return new Promise((resolve, reject) => {
+    const reply = new Promise<Reply>((resolve, reject) => {
       this.#waiting.set(message.id, { resolve, reject });
       this.#process.send(message, (error) => error && reject(reaperLost()));
     });
+    return this.#limited(reply);
   }
 
   #receive(message: FromReaper): void {

@@ -34,6 +34,14 @@ export class Confinement {
     return new Confinement(thread, guard);
   }
 
+  /**
+   * Call it before the reaper exits. The thread may write files as it ends, as with NODE_V8_COVERAGE, and the guard
+   * cannot allow them while `process.exit` waits for the thread.
+   */
+  async close(): Promise<void> {
+    await this.#thread.terminate();
+  }
+
   launch(command: StartCommand): Promise<Launched> {
     if (command.policy !== undefined) this.#guard.add(command.policy);
     const id = this.#receivers.size;

@@ -2,6 +2,7 @@
  * Where a workflow gets Idemproof. It is not in the npm registry, and CI cannot reach a clone on this machine. So, without
  * a URL, the repository gets the running version as a tarball.
  */
+
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { copyFile, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
@@ -11,6 +12,7 @@ import { promisify } from "node:util";
 import { packageRoot } from "../../api/package.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
+import { PACK_LIMIT } from "../../environment/machine/program.ts";
 import { isWithin } from "../../environment/sandbox/paths.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
@@ -81,9 +83,12 @@ export async function packOwnPackage(file: string): Promise<void> {
 /** npm 10 runs `prepare` even with `--ignore-scripts`, and only a clone has the sources for that. */
 function packInto(folder: string): Promise<unknown> {
   if (existsSync(join(packageRoot, "tsconfig.json")))
-    return run("npm", ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], { cwd: packageRoot });
+    return run("npm", ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], {
+      cwd: packageRoot,
+      ...PACK_LIMIT,
+    });
   const words = ["-czf", join(folder, "idemproof.tgz"), ...LEFT_OUT.map((name) => `--exclude=${name}`)];
   // The variable keeps the metadata of macOS out of the archive.
   const env = { ...process.env, COPYFILE_DISABLE: "1" };
-  return run("tar", [...words, basename(packageRoot)], { cwd: dirname(packageRoot), env });
+  return run("tar", [...words, basename(packageRoot)], { cwd: dirname(packageRoot), env, ...PACK_LIMIT });
 }

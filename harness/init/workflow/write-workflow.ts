@@ -1,9 +1,11 @@
 /** Writes the workflow and, if CI cannot get Idemproof elsewhere, its tarball. Says what is left for the user. */
+
 import { spawnSync } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
+import { TOOL_LIMIT } from "../../environment/machine/program.ts";
 import { unsetVariables } from "../summary.ts";
 import type { CiProject } from "./ci-project.ts";
 import { type PackageSource, packageSourceOf, packOwnPackage, TARBALL } from "./own-package.ts";
@@ -39,7 +41,7 @@ async function provide(source: PackageSource, { root }: CiProject): Promise<read
   if (source.kind === "dependency" && !source.isLocal) return [];
   const tarball = relative(".", join(root, TARBALL));
   await packOwnPackage(tarball);
-  const isIgnored = spawnSync("git", ["check-ignore", "--quiet", tarball]).status === 0;
+  const isIgnored = spawnSync("git", ["check-ignore", "--quiet", tarball], TOOL_LIMIT).status === 0;
   const commit = isIgnored
     ? `git ignores it, so commit it with: git add --force ${shellWord(tarball)}`
     : "commit it too";

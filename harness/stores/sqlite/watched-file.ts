@@ -6,6 +6,9 @@ import { SerialQueue } from "../../environment/serial-queue.ts";
 import { newCopyPath } from "./file-copy.ts";
 import type { FileJob, FileOptions, FileResult, TextRow } from "./file-process.ts";
 
+/** The limit for one job. A process that takes longer is stuck. */
+const JOB_MS = 300_000;
+
 export class WatchedFile implements AsyncDisposable {
   readonly #path: string;
   readonly #copy = newCopyPath();
@@ -36,9 +39,12 @@ export class WatchedFile implements AsyncDisposable {
     return this.#queue.run(async () => {
       this.#child.send({ ...this.#options, path: this.#path, copy: this.#copy, statements, isWrite } satisfies FileJob);
       const signal = AbortSignal.any([this.#signal, this.#exited.signal]);
+      const timer = setTimeout(() => this.#child.kill("SIGKILL"), JOB_MS);
       const [result]: FileResult[] = await once(this.#child, "message", { signal }).catch(() => []);
+      clearTimeout(timer);
       this.#signal.throwIfAborted();
-      if (result === undefined || "error" in result) throw new Error(result?.error ?? "the SQLite driver crashed");
+      if (result === undefined || "error" in result)
+        throw new Error(result?.error ?? "the SQLite driver crashed or hung");
       return result.rows;
     });
   }
