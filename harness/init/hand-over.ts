@@ -12,6 +12,8 @@ export class HandOver implements AsyncDisposable {
   hasFailed = false;
   /** The run has to fill the snapshots of the journeys. */
   lacksSnapshots = false;
+  /** Names the values that `init` has made up, in case the service refuses the first requests of the run. */
+  madeUpText = "";
 
   constructor(reportDir: string) {
     this.reportDir = reportDir;

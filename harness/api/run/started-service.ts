@@ -12,13 +12,13 @@ import { removedAtEnd } from "../../history/removed-at-end.ts";
 import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
 import { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type FirstRecording, observeIdleService } from "../../journeys/record/idle-service.ts";
-import { type Exchanged, recordTest } from "../../journeys/record/record-test.ts";
+import { type Exchanged, type RecordedTest, recordTest } from "../../journeys/record/record-test.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { BACKGROUND_MS } from "../../runner/calibration/calibrate.ts";
 import { type Environments, type EnvironmentsOptions, openEnvironments } from "../../runner/environments.ts";
-import { newRunId, openStage } from "../../runner/stage.ts";
+import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
 import { TrialTraces } from "../../runner/trace/trial-traces.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
@@ -67,7 +67,18 @@ export class StartedService implements AsyncDisposable {
 
   /** Throws a `TestFailure` if the test fails. */
   async record(name: string, journey: JourneyFile): Promise<readonly Exchanged[]> {
-    const { signal, progress, directory } = this.#options;
+    const { progress } = this.#options;
+    const recorded = await this.observe((stage, target) =>
+      recordTest(stage, target, name, journey, "short", progress.step),
+    );
+    return recorded?.exchanges ?? [];
+  }
+
+  /** Learns what the idle service does. Without `record`, the run sends the first requests, as for a suite. */
+  async observe(
+    record?: (stage: Stage, target: RestorableTarget) => Promise<RecordedTest>,
+  ): Promise<RecordedTest | undefined> {
+    const { signal, directory } = this.#options;
     // The last statements of a start, and those of the ready requests, are no polls.
     await sleep(BACKGROUND_MS, undefined, { signal });
     // A stage needs a history, although a recording adds nothing to it.
@@ -89,9 +100,9 @@ export class StartedService implements AsyncDisposable {
     this.#stores = target;
     using traces = new TrialTraces(stage);
     const idle = await observeIdleService(target, traces);
-    const recorded = await recordTest(stage, target, name, journey, "short", progress.step);
+    const recorded = await record?.(stage, target);
     this.#recording = { ...idle, target, recorded };
-    return recorded.exchanges;
+    return recorded;
   }
 
   /** Call it before the run claims its folder. The service stops if the written file would start it in another way. */

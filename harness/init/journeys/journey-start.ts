@@ -1,7 +1,9 @@
 /** Finds a start of the service with which its journeys pass. */
+
 import { Failure } from "../../core/fail.ts";
 import type { Arguments } from "../arguments.ts";
 import type { Given } from "../proposal/proposal.ts";
+import { madeUpText } from "../recovery/made-up-values.ts";
 import { withObservation } from "../recovery/observation.ts";
 import type { Invocation } from "../session.ts";
 import { confirmStart } from "../start/confirmation.ts";
@@ -33,6 +35,7 @@ export async function withJourneys(
   const checkOf = databaseChecks(given, service.project, options, dialog);
   const attempt = async (one: Given): Promise<Summary | string> => {
     const session = { ...invocation, files: service.project.files, check: checkOf(one), isTried: true };
+    if (invocation.handOver) invocation.handOver.madeUpText = madeUpText(one, service);
     const notes = [...service.notes, ...(one.notes ?? [])];
     if (traffic === null || !(isByHand(options) || traffic.saved.requests.length > 0))
       return initJourneys(one, notes, session);

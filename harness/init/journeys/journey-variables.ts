@@ -5,6 +5,7 @@
 
 import { spawnSync } from "node:child_process";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { TOOL_LIMIT } from "../../environment/machine/program.ts";
 import { plainSettingsIn, testEnvFilesIn, testSettingsIn } from "../../journeys/record/suite/suite-variables.ts";
 import type { InitOptions } from "../options.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
@@ -54,7 +55,9 @@ function providersOf({ project, variables, plain }: Service, reads: readonly Rea
   const named = (options.dependency ?? []).map((line) => `\${dependency.${line.replace(/=.*/s, "")}}`);
   const optional = optionalAddresses(all, reads, [], project.files);
   const needed = all.filter(
-    (one) => (all.length <= PROVIDERS_MAX && !optional.includes(one)) || named.includes(one.value),
+    (one) =>
+      ((all.length <= PROVIDERS_MAX || one.value.includes("${dependency.smtp")) && !optional.includes(one)) ||
+      named.includes(one.value),
   );
   return { needed, optional: [...all.filter((one) => !needed.includes(one)), ...emptyAddresses(all, reads, [])] };
 }
@@ -62,7 +65,7 @@ function providersOf({ project, variables, plain }: Service, reads: readonly Rea
 /** Only files that Git tracks count, because their values go into the target file, and others may hold real secrets. */
 function committedTestSettings(files: ProjectFiles): Readonly<Record<string, string>> {
   const isTracked = (path: string): boolean =>
-    spawnSync("git", ["ls-files", "--error-unmatch", "--", path], { cwd: files.directory }).status === 0;
+    spawnSync("git", ["ls-files", "--error-unmatch", "--", path], { cwd: files.directory, ...TOOL_LIMIT }).status === 0;
   return plainSettingsIn(testSettingsIn(files, testEnvFilesIn(files).filter(isTracked)));
 }
 

@@ -17,6 +17,7 @@ import { isDraft } from "../proposal/target-text.ts";
 import { causesOf } from "../recovery/lead.ts";
 import type { Session } from "../session.ts";
 import { singleStart } from "../start/single-start.ts";
+import { startBesideSuite } from "./start-beside-suite.ts";
 import type { Look, Proof } from "./test-for-run.ts";
 import { FailedTest } from "./test-run.ts";
 
@@ -116,8 +117,12 @@ function harvested(given: Given, name: string, session: Session, { lookAt }: Pro
     firstLook(target, { ...environment, ...database.options }, async (running, signal, progress) => {
       // This comes first, because the suite stops the service, and may add a database file of its own.
       const proof = await look(running, signal, async () => []);
-      progress.step(`running the suite ${name}`);
-      const harvest = await runSuite(name, { target, running, database, signal, tell: progress.step });
+      if (session.handOver) progress.end();
+      const { step: tell } = session.handOver?.progress ?? progress;
+      tell(`running the suite ${name}`);
+      const harvest = await startBesideSuite(proof.given, proof.on, session, () =>
+        runSuite(name, { target, running, database, signal, tell }),
+      );
       await new SavedHarvest(journeyTarget(proof.given), name).write(harvest);
       return { ...proof, requests: harvest.requests, notes: [...proof.notes, ...harvest.notes] };
     }),

@@ -2,12 +2,14 @@
  * For `--run`: proves the test on a service that the run can take over. That service has proxies and a second replica, and
  * its recorder pauses. So where one of these may have caused a failure, a plain start decides.
  */
+
 import { backendsOf } from "../../api/run/backends.ts";
 import { StartedService } from "../../api/run/started-service.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
+import { blamedVariables } from "../../environment/start/blamed-variables.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { interruption } from "../../terminal/interruption.ts";
 import { withKeysAt } from "../operations/call-keys.ts";
@@ -69,7 +71,7 @@ export async function provedForRun(
     progress.end();
     await handOver.stop();
     signal.throwIfAborted();
-    if (!(error instanceof Failure) || hasPassed || failsAnyStart(error)) throw error;
+    if (!(error instanceof Failure) || hasPassed || failsAnyStart(error) || blamesFixedValue(error, given)) throw error;
     handOver.hasFailed = true;
     return onPlainStart(hasStarted || error.service ? { ...given, isInstalled: true } : given);
   }
@@ -78,4 +80,10 @@ export async function provedForRun(
 function failsAnyStart(failure: Failure): boolean {
   const isNeverReady = (one: Failure) => one instanceof OtherPort || (one.service?.isLate && one.service.replica === 0);
   return failure.step !== undefined || unseenDatabaseOf(failure) !== undefined || causesOf(failure).some(isNeverReady);
+}
+
+/** The error names a variable that is unset or constant. A plain start differs only in its addresses. */
+function blamesFixedValue({ service, log }: Failure, { place }: Given): boolean {
+  const isFixed = (name: string) => !String(valueIn(place, ["start", "env", name])).includes("${");
+  return service?.at === "start" && blamedVariables(log).some(isFixed);
 }

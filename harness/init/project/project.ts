@@ -126,7 +126,8 @@ export function startOf(
   ];
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
   const reads = readVariables(files);
-  const all = variablesFor(reads, assignments, { ...stack, hasMongo }, loads);
+  const known = variablesFor(reads, assignments, { ...stack, hasMongo }, loads);
+  const all = [...known, ...requiredBeside(known, stack)];
   const addresses = optionalAddresses(all, reads, assignments, files);
   const optional = [
     ...addresses,
@@ -136,7 +137,7 @@ export function startOf(
       assignments,
       files,
     ),
-  ];
+  ].filter(({ name }) => !stack.required?.some((one) => one.name === name));
   const found = all.filter((one) => !optional.includes(one));
   const ports = portChanges(files, stack, withValues(stack.env, found));
   const variables = withValues(ports.env, withEmptyOutsideKeys(found, files, stack.libraries));
@@ -192,6 +193,10 @@ export function guardOf({ files, stack }: Project, commands: string, envFiles: r
     drivers.libraries,
   ).filter(({ name, replaces }) => replaces !== undefined || isNamed(name));
   return { steps: {}, variables, usesStripe: hasStripeKey(variables), hidden: hiddenIn(assignments) };
+}
+
+export function requiredBeside(known: readonly Variable[], stack: Stack | null): readonly Variable[] {
+  return (stack?.required ?? []).filter(({ name }) => !known.some((one) => one.name === name));
 }
 
 function hiddenIn(assignments: readonly Assignment[]): readonly Assignment[] {

@@ -3,21 +3,17 @@
 import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
 import { TEST_SECRET } from "../../detect/test-values.ts";
+import { COMPLAINT, variableNamesIn } from "../../environment/start/blamed-variables.ts";
 import { valuesFor } from "../guessing/field-values.ts";
 import type { Project } from "../project/project.ts";
-import { envAssignments } from "../project/settings/env-files.ts";
-import { isHarmless, madeUpValue, namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
+import { namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
-import { type Variable, variablesFor } from "../project/settings/variables.ts";
-import { sqlKindOf } from "../project/stacks/stack.ts";
+import { requiredValue } from "../project/settings/required-value.ts";
+import type { Variable } from "../project/settings/variables.ts";
 
-const COMPLAINT =
-  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|input_value=None|placeholder|\bset the\b/i;
 /** A bug in the code, whose message has the name of any property. */
 const OF_CODE = /Cannot (read|destructure) propert|AssertionError/;
-const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*(?:Field required|.*input_value=None))/gm;
-const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
-const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
+
 const HEADER =
   /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;
 const LEAST_LENGTH = /(?:at least|min(?:imum)?(?: length)?(?: of)?|longer than or equal to|>=)\W*(\d{2,3})\b/i;
@@ -28,7 +24,7 @@ export function askedVariables(log: string, known: readonly string[], { files, s
   // A validator may put the name on a line of its own.
   const isNear = (index: number) => lines.slice(Math.max(0, index - 3), index + 4).some((one) => COMPLAINT.test(one));
   const text = lines.filter((_, index) => isNear(index)).join("\n");
-  const named = (text.match(NAME) ?? []).map((one) => one.toUpperCase()).filter((one) => !ERROR_CODE.test(one));
+  const named = variableNamesIn(text);
   // A library names its own setting, such as `dialect`, and not the variable from which the code takes it.
   const words = lines
     .filter((line) => COMPLAINT.test(line) && !OF_CODE.test(line))
@@ -37,21 +33,17 @@ export function askedVariables(log: string, known: readonly string[], { files, s
   const meant = reads
     .filter(({ name, fallback }) => fallback === undefined && endingsOf(name).some((one) => words.includes(one)))
     .map(({ name }) => name);
-  const drivers = stack ?? { libraries: "" };
-  const assigned = envAssignments(files, [], "").filter(({ name, value }) => isHarmless(name, value));
+
   // The shell or a default in the code gives such a variable its value.
   const hasValue = (name: string) =>
     known.includes(name) ||
     process.env[name] ||
     reads.some((one) => one.name === name && one.fallback && !namesSecret(name));
   const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !hasValue(name)));
-  return [...new Set(certain.length > 0 ? certain : likely)].map((name) => {
-    if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return { name, value: "${scratch}/app.db" };
-    const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
-    const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
-    const own = assigned.find((one) => one.name === name);
-    return { name, value: usual?.value ?? own?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
-  });
+  return [...new Set(certain.length > 0 ? certain : likely)].map((name) => ({
+    name,
+    value: requiredValue(name, files, stack ?? { libraries: "" }),
+  }));
 }
 
 /** `ID` and `CLIENTID` for `GOOGLE_CLIENT_ID`. */

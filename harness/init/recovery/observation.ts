@@ -3,8 +3,9 @@
 import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { asFailure, Failure, isUnauthorized } from "../../core/fail.ts";
-import { distinct, type Sample } from "../../detect/sample.ts";
+import { distinct, ranked, type Sample } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
+import { blamedVariables } from "../../environment/start/blamed-variables.ts";
 import { takenPortIn } from "../../environment/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { ownTokens } from "../guessing/own-token.ts";
@@ -21,6 +22,7 @@ import { afterFirstError, errorLine, isSameError, isSetback } from "./first-erro
 import { keepsGivenValues } from "./given-values.ts";
 import { retractions } from "./guesses.ts";
 import { type Change, causesOf, changed, type Lead, outputOf, withVariables } from "./lead.ts";
+import { ASKED_FOR, madeUpText } from "./made-up-values.ts";
 import { errorsOf, mayCureSuite, namesAddition, namesVariable } from "./named-cause.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
@@ -117,7 +119,10 @@ async function withChanges<Result>(
         draft,
         base: given,
         kept: titles,
-        left: distinct(left, (one) => [one.given.place, one.given.headers]),
+        left: distinct(
+          ranked(left, (one) => stillMissing(failure, one.given)),
+          (one) => [one.given.place, one.given.headers],
+        ),
       };
     }
     const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
@@ -125,7 +130,10 @@ async function withChanges<Result>(
     const next = move && keepsGivenValues(move.given) ? { ...move, lead: tried } : open.left.shift();
     if (next === undefined || tries === TRIES_MAX || isLateAgain) {
       if (open.draft !== "") await output.save(open.draft);
-      process.stderr.write(withheldText(open.failure, open.base, service));
+      process.stderr.write(
+        withheldText(open.failure, open.base, service) +
+          (open.failure.step === "install" ? "" : madeUpText(open.base, service)),
+      );
       throw afterFirstError(firstFailure, open.failure, open.kept);
     }
     tried = next.lead;
@@ -145,6 +153,11 @@ function isRepaired(lead: Lead | undefined, earlier: Failure, later: Failure): b
   return (
     earlier.service?.at === "start" && later.service?.at !== "start" && later.step === undefined && !lead?.isRetraction
   );
+}
+
+/** The number of variables that the error blames and that this change would leave unset. */
+function stillMissing({ log }: Failure, { place }: Given): number {
+  return blamedVariables(log).filter((name) => valueIn(place, ["start", "env", name]) === undefined).length;
 }
 
 function isLate(error: unknown): boolean {
@@ -189,7 +202,7 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   if (variables.length > 0) {
     const names = variables.map(({ name }) => name).join(", ");
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
-    const change = withVariables(given, names, more, "the service asked for it");
+    const change = withVariables(given, names, more, ASKED_FOR);
     return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
   }
   return guessLead(failure, given, service);

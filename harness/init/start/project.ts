@@ -21,6 +21,7 @@ import {
   type ProjectStart,
   projectAt,
   projectsIn,
+  requiredBeside,
   startOf,
 } from "../project/project.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
@@ -58,8 +59,9 @@ export async function serviceOf(
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
   const stack = !isComposed && expectsNewVariables(partial?.text) ? project.stack : null;
   const ofRedis = own === null ? redisVariables(project, guard, options) : [];
-  const { variables } =
-    stack === null ? { variables: [...guard.variables, ...ofRedis] } : startOf(project, stack, envFiles);
+  const known = [...guard.variables, ...ofRedis];
+  const required = own === null ? requiredBeside(known, project.stack) : [];
+  const { variables } = stack === null ? { variables: [...known, ...required] } : startOf(project, stack, envFiles);
   const plain = {
     ...guard,
     variables,

@@ -15,7 +15,8 @@ export interface IdleService {
 /** The recording and the running service that `init --run` hands to its run, so that the test is not recorded twice. */
 export interface FirstRecording extends IdleService {
   readonly target: RestorableTarget;
-  readonly recorded: RecordedTest;
+  /** Undefined for a suite, whose requests the run replays itself. */
+  readonly recorded: RecordedTest | undefined;
 }
 
 export async function observeIdleService(target: RestorableTarget, traces: TrialTraces): Promise<IdleService> {

@@ -2,6 +2,7 @@
 
 import { TEST_SECRET } from "../../../detect/test-values.ts";
 import { MODE_VARIABLE } from "../../../target-file/text/env-text.ts";
+import { madeUpKey } from "./made-up-keys.ts";
 
 /** No resolver knows this name (RFC 2606). */
 export const NO_HOST = "unset.invalid";
@@ -60,7 +61,12 @@ export function isHarmless(name: string, value: string): boolean {
 
 /** It has the shape of `value`, so that the service can parse it, and none of its content. */
 export function madeUpValue(name: string, value: string): string {
-  if (/(^|_)PORT$/.test(name)) return `\${sharedPort.${name.toLowerCase().replaceAll(/[^a-z]/g, "")}}`;
+  const key = madeUpKey(value);
+  if (key !== undefined) return key;
+  const [, prefix, rest = ""] = /^(0x|base64:|hex:|AC(?=[\da-f]{32}$))(.+)/.exec(value) ?? [];
+  if (prefix !== undefined) return prefix + madeUpValue(name, rest);
+  if (/(^|_)PORT$/.test(name) || /^:\d+$/.test(value))
+    return `${hostBefore(value)}\${sharedPort.${name.toLowerCase().replaceAll(/[^a-z]/g, "")}}`;
   if (MODE_VARIABLE.test(name) && value === "") return "development";
   if (/^\d+$/.test(value)) return "".padEnd(value.length, value.startsWith("7") ? "3" : "7");
   if (/^[\da-f]{16,}$/i.test(value)) return "".padEnd(value.length, "fedcba9876543210");
@@ -70,7 +76,14 @@ export function madeUpValue(name: string, value: string): string {
   if (/^(\[.*\]|\{.*\})$/s.test(value)) return `${value[0]}${value.at(-1)}`;
   if (/(DIR|DIRECTORY|FOLDER|ROOT)$/.test(name)) return "${scratch}";
   if (/(PATH|FILE)$/.test(name)) return `\${scratch}/${name.toLowerCase()}`;
+  // A cipher takes a key or an IV of only one length.
+  if (/CRYPT|CIPHER|(^|_)(AES|IV)(_|$)/.test(name) && [12, 16, 24, 32].includes(value.length))
+    return testSecretOf(value.length).slice(0, value.length);
   if (namesSecret(name)) return TEST_SECRET;
+  if (/^(\d+(\.\d+)?(ms|[smhd]))+$/.test(value)) return "1h";
+  if (/^P(?=.*\d)(\d+D)?(T(\d+[HMS])+)?$/.test(value)) return "PT1H";
+  if (/^\d{4}-\d\d-\d\d$/.test(value)) return "2020-01-01";
+  if (/^v?\d+\.\d+\.\d+$/.test(value)) return value.replace(/\d.*/, "1.0.0");
   // The made-up secret suits no other kind of signature.
   if (/(^|(JWT|TOKEN)_(\w+_)?)ALG(ORITHM)?$/.test(name)) return "HS256";
   if (/\S@\S+\.\w+/.test(value)) return "idemproof@example.com";
@@ -79,4 +92,10 @@ export function madeUpValue(name: string, value: string): string {
   if (/^\+\d+$/.test(value)) return "+15555550100";
   if (/^[A-Z][a-z]+\/[A-Z][A-Za-z_]+$/.test(value)) return "UTC";
   return /^\S{24,}$/.test(value) ? TEST_SECRET : ANY_TEXT;
+}
+
+/** What a new port needs before it to have the form of `value`: `8080`, `:8080`, or `0.0.0.0:8080`. */
+export function hostBefore(value: string): string {
+  if (!/^[\w.[\]:-]*:\d+$/.test(value)) return "";
+  return value.startsWith(":") ? ":" : "127.0.0.1:";
 }

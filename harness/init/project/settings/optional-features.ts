@@ -9,13 +9,19 @@ import type { Assignment } from "./env-files.ts";
 import { NO_HOST } from "./env-values.ts";
 import { partyOf } from "./outside-keys.ts";
 import type { Read } from "./read-variables.ts";
-import { isProviderKey, type Variable, variablesFor } from "./variables.ts";
+import { isProviderKey, OWN_KEY, type Variable, variablesFor } from "./variables.ts";
 
 /** The lines after a test for a missing value say whether the service can do without it. */
 const LINES_AFTER = 2;
 const DEMANDS =
   /\b(throw|raise|panic|exit|abort|Fatal\w*|Errorf|errors\.New|status\(5\d\d)\b|required|missing|must be/i;
 const MOCK = /\$\{dependency\.(?!stripe\b)/;
+/** Many settings have a field of this name, so a test of it may be about any of them. */
+const GENERIC_FIELD = /^(base|api|access|client|secret|service|ur[li]|host|endpoint|key|token|dsn)*$/i;
+const NOTIFIES = /HOOK|SLACK|DISCORD|ALERT/;
+/** The service uses these secrets itself. Any other secret may be the key of a provider. */
+const OWN_SECRET =
+  /JWT|SESSION|COOKIE|CRYPT|SIGN|SALT|ADMIN|PASS|^([A-Z]+_)?((APP|SERVER|AUTH|TOKEN)_)?(SECRET(_KEY)?|API_KEY)$|TOKEN_\w*(KEY|SECRET)$/;
 const ADDRESS_NAME = /(UR[LI]|ENDPOINT|HOST(NAME)?|SERVERS?|BASE|DSN)$/i;
 
 /** The addresses among `variables` that have no value in the project, and that its code can do without. */
@@ -31,7 +37,8 @@ export function optionalAddresses(
     const hasValue = fallback || process.env[name] || assignments.some((one) => one.name === name && one.value !== "");
     if (!isMocked || !ADDRESS_NAME.test(name) || hasValue) return false;
     const tests = testsOf(name, files);
-    return (fallback !== undefined || tests.length > 0) && !tests.includes("demands");
+    const isNotification = NOTIFIES.test(name) && hasOptionalTag(name, files);
+    return (fallback !== undefined || tests.length > 0 || isNotification) && !tests.includes("demands");
   });
 }
 
@@ -51,19 +58,26 @@ export function optionalKeys(
   assignments: readonly Assignment[],
   files: ProjectFiles,
 ): readonly Variable[] {
-  const mocked = variables.filter(({ value }) => value.includes("${dependency.")).map(({ name }) => partyOf(name));
+  const mocked = variables.filter(({ value }) => value.includes("${dependency.")).map(({ name }) => name);
+  // All variables of a service may begin with its own name, which is then not that of a provider.
+  const [prefix = ""] = variables.flatMap(({ name, value }) =>
+    /\$\{(port|postgres|mysql)\b/.test(value) ? (/^[A-Z]+_/.exec(name)?.[0] ?? []) : [],
+  );
+  const providerOf = (name: string) => partyOf(name.startsWith(prefix) ? name.slice(prefix.length) : name);
   return variables.filter(({ name, value, replaces }) => {
     const isMadeUp = value === TEST_SECRET && replaces === undefined && !process.env[name];
-    if (!isMadeUp || !isProviderKey(name) || mocked.includes(partyOf(name))) return false;
+    if (!isMadeUp || mocked.map(providerOf).includes(providerOf(name))) return false;
+    const isTagged = hasOptionalTag(name, files);
+    if (!isProviderKey(name) && (!isTagged || OWN_SECRET.test(name) || OWN_KEY.test(name))) return false;
     const tests = testsOf(name, files);
     const isLeftEmpty = assignments.some((one) => one.name === name && one.value === "");
-    return (isLeftEmpty || tests.length > 0) && !tests.includes("demands");
+    return (isLeftEmpty || isTagged || tests.length > 0) && !tests.includes("demands");
   });
 }
 
 /** What the code does where it tests whether the variable, or a name that holds it, has a value. */
 function testsOf(name: string, { sources }: ProjectFiles): readonly ("skips" | "demands")[] {
-  const ofSetting = name.replaceAll(/[\W_]/g, "_?");
+  const ofSetting = `(?:${spellingsOf(name, sources).join("|")})`;
   // The result of a call that gets the address, or a longer URL, does not hold the value.
   const holder = new RegExp(
     `(\\w+)(?:: *[\\w |?]+)? *(?::=|=|:) *(?! *await )[^=,\\n]*\\b${ofSetting}\\b(?!["'\\])]* *\\+|\\}/)`,
@@ -84,4 +98,24 @@ function testsOf(name: string, { sources }: ProjectFiles): readonly ("skips" | "
       return DEMANDS.test(branch) ? "demands" : "skips";
     });
   });
+}
+
+/** A field of a Go struct stays empty without its variable, unless its tag demands a value. */
+function hasOptionalTag(name: string, { sources }: ProjectFiles): boolean {
+  const lines = sources.flatMap(({ text }) => tagOf(name).exec(text)?.[0] ?? []);
+  return lines.length > 0 && !lines.some((line) => /required(?!:"false")|notEmpty/.test(line));
+}
+
+/** Matches the line of a Go struct that reads the variable. Its group is the name of the field. */
+function tagOf(name: string): RegExp {
+  return new RegExp(`^[\\t ]*(\\w+) .*\\b(?:env|envconfig|mapstructure):"${name.replaceAll(/\W/g, ".")}[",].*`, "m");
+}
+
+/** Patterns for the setting that holds a variable: `SHOP_SLACK_URL` may be `shop.slack.url` or, in Go, `Slack.URL`. */
+function spellingsOf(name: string, sources: ProjectFiles["sources"]): readonly string[] {
+  const words = name.split(/[\W_]/);
+  const patternOf = (some: readonly string[]) => some.join("[_.?]{0,2}");
+  const fields = sources.flatMap(({ text }) => tagOf(name).exec(text)?.[1] ?? []);
+  const shorter = fields.length === 0 ? [] : [words.slice(1), ...fields.map((field) => [field])];
+  return [words, ...shorter.filter((some) => !GENERIC_FIELD.test(some.join("")))].map(patternOf);
 }

@@ -20,7 +20,7 @@ const READS = [
 const DECLARED = [
   new RegExp(`(?:env|envconfig|mapstructure):"${NAME}[^"]*"(.*[dD]efault:"([^"]*))?`, "g"),
   new RegExp(
-    `^\\s*${NAME}:\\s*(?:z\\b|Joi\\b|str\\(|url\\(|port\\()(.*\\.(?:optional|default)\\((?:["']([^"']*))?)?`,
+    `^\\s*${NAME}:\\s*(?:z\\b|Joi\\b|str\\(|url\\(|port\\()((?:.|\\n\\s*(?=\\.))*(?:\\.(?:optional|nullish|default)\\(|\\bdefault: *)(?:["']([^"']*))?)?`,
     "gm",
   ),
 ];

@@ -9,7 +9,7 @@ import { withDatabasesApart } from "../databases/database-names.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
 import { type Drivers, nameInFamily, storeValue, usualKind } from "../databases/store-variables.ts";
 import type { Assignment } from "./env-files.ts";
-import { ANY_TEXT, isHarmless, madeUpValue, NO_HOST, namesSecret, upperName } from "./env-values.ts";
+import { ANY_TEXT, hostBefore, isHarmless, madeUpValue, NO_HOST, namesSecret, upperName } from "./env-values.ts";
 import type { Read } from "./read-variables.ts";
 
 export interface Variable {
@@ -20,6 +20,8 @@ export interface Variable {
   readonly replaces?: string;
   /** Its value is that of an env file. */
   readonly isCopied?: boolean;
+  /** `init` has made up its value. */
+  readonly isGuessed?: boolean;
   /** It is the key for a third party, and empty on purpose. */
   readonly keepsCallsOff?: boolean;
 }
@@ -31,7 +33,7 @@ const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANG
 const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
 const OF_TESTS = /(^|_)TEST(_|$)/;
 const STAGE = /_(DEV|DEVELOPMENT|LOCAL|PROD|PRODUCTION)$/;
-const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND|BACKEND|EXPRESS|FASTIFY|NEST)_)*";
+const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|LISTENING|BIND|BACKEND|EXPRESS|FASTIFY|NEST)_)*";
 /** The key that the service demands of its callers. */
 export const OWN_KEY =
   /^((APP|ADMIN|SERVICE|INTERNAL|MERCHANT|CLIENT|DEMO|MASTER)_)?(API|AUTH|ACCESS|ADMIN|BEARER)_?(KEY|TOKEN)S?$/;
@@ -78,6 +80,7 @@ export function variablesFor(
   const usual = usualKind(values, drivers);
   const byName = new Map(all.map(({ name, value }) => [upperName(name), value]));
   const texts: string[] = [];
+  const ofMail = mailSettingsAmong(all);
   const variables = all.flatMap((known): Variable | readonly Variable[] => {
     const { name, value, assigned, isInherited } = known;
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
@@ -98,7 +101,7 @@ export function variablesFor(
     const hasDefault = known.read?.fallback !== undefined;
     const isOptional = assigned ? (value === "" && !known.read) || (hasDefault && safe === ANY_TEXT) : hasDefault;
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
-    if (store === undefined && !isInherited && isOptional && !isNeeded) return [];
+    if (store === undefined && !isInherited && isOptional && !isNeeded && !ofMail.includes(known)) return [];
     if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
     // A sample file is public, so its plain texts need no replacement.
     const sample = assignments.find((one) => one.name === name && one.value === value && SAMPLE.test(one.file));
@@ -110,7 +113,13 @@ export function variablesFor(
     if (safe === ANY_TEXT && !texts.includes(value)) texts.push(value);
     // Values that differ, such as the names of two tables, must still differ.
     const suffix = safe === ANY_TEXT && texts.indexOf(value) > 0 ? texts.indexOf(value) + 1 : "";
-    return { name, value: `${safe}${suffix}`, ...(why && { why }), ...(replaces && { replaces }) };
+    return {
+      name,
+      value: `${safe}${suffix}`,
+      ...(why && { why }),
+      ...(replaces && { replaces }),
+      ...(!safe.includes("${dependency.") && store === undefined && { isGuessed: true }),
+    };
   });
   const used = all.filter(({ read }) => read !== undefined);
   return withDatabasesApart(variables, used);
@@ -146,12 +155,13 @@ function hasDriver(store: string, { libraries }: Drivers): boolean {
 }
 
 function portValue({ name, value, read }: Known): string | undefined {
-  if (new RegExp(`${OWN}PORT$`).test(name)) return value.startsWith(":") ? ":${port}" : "${port}";
+  if (new RegExp(`${OWN}PORT$`).test(name)) return `${hostBefore(value)}\${port}`;
   const [, other] =
     /^(?:\w+_)?(GRPC|METRICS|ADMIN|DEBUG|PPROF|MANAGEMENT|WORKER)_(?:SERVER_|HTTP_)?(?:PORT|ADDR|ADDRESS)$/.exec(
       name,
     ) ?? [];
-  if (other !== undefined) return `${/PORT$/.test(name) ? "" : "127.0.0.1:"}\${port.${other.toLowerCase()}}`;
+  if (other !== undefined)
+    return `${/PORT$/.test(name) ? hostBefore(value) : "127.0.0.1:"}\${port.${other.toLowerCase()}}`;
   if (/KAFKA\w*_(BROKERS?|SERVERS)$/.test(name)) return KAFKA_ADDRESS;
   if (new RegExp(`${OWN}(ADDR|ADDRESS|LISTEN|BIND)$`).test(name) && !value.includes("://"))
     return value === "" || value.includes(":") ? "127.0.0.1:${port}" : "127.0.0.1";
@@ -172,10 +182,23 @@ function stripeValue({ name, value }: Known): string | undefined {
   return /(BASE|URL)$/.test(name) ? `\${dependency.stripe}${value.endsWith("/v1") ? "/v1" : ""}` : undefined;
 }
 
+/** A default host is a real server, so it gets the mock, along with its port and TLS. An empty default keeps mail off. */
+function mailSettingsAmong(all: readonly Known[]): readonly Known[] {
+  const own = all.filter(({ name }) => !/IMAP|POP3?_|_API_|_SERVICE_/i.test(name));
+  const mockOf = (known: Known) => smtpValue({ ...known, name: upperName(known.name) }) ?? "";
+  const hosts = own.filter((one) => mockOf(one).includes("smtp.host"));
+  const used = hosts.filter(({ value, read }) => value !== "" || (read !== undefined && read.fallback === undefined));
+  if (hosts.length > 0 && used.length === 0) return [];
+  const isTlsOn = (one: Known) => /^false$/i.test(mockOf(one)) && /^(true|yes|on|1)$/i.test(one.value);
+  return [...used, ...own.filter((one) => (/_PORT$/i.test(one.name) ? mockOf(one) !== "" : isTlsOn(one)))];
+}
+
 function smtpValue({ name, value }: Known): string | undefined {
   if (/^smtp[\w+]*:\/\//.test(value) || /SMTP_(URL|URI|DSN)$/.test(name)) return "${dependency.smtp}";
-  if (!/(^|_)(SMTP|E?MAIL(ER)?)_/.test(name)) return undefined;
-  if (/(HOST|SERVER)$/.test(name)) return "${dependency.smtp.host}";
+  if (!/(^|_)(SMTP|E?MAIL(ER|HOG|PIT)?)_/.test(name)) return undefined;
+  if (/(HOST|SERVER|ADDR(ESS)?)$/.test(name) && hostBefore(value) !== "")
+    return "${dependency.smtp.host}:${dependency.smtp.port}";
+  if (/(HOST(NAME)?|SERVER|SMTP_ADDRESS)$/.test(name) && !value.includes("@")) return "${dependency.smtp.host}";
   if (name.endsWith("PORT")) return "${dependency.smtp.port}";
   // A client refuses a made-up password that has no user.
   if (/USER(NAME)?$/.test(name) && value === "") return "idemproof@example.com";
@@ -201,7 +224,8 @@ function addressValue(name: string, value: string): string {
   const [, scheme] = /^([\w+]+):\/\//.exec(value) ?? [];
   const isHttp = scheme === undefined ? /(UR[LI]|ENDPOINT|BASE)$/.test(name) : /^https?$/.test(scheme);
   if (isHttp && SHOWN.test(name)) return `${scheme ?? "http"}://${NO_HOST}`;
-  if (!isHttp || /MONGO/.test(name)) return scheme === undefined ? NO_HOST : `${scheme}://${NO_HOST}`;
+  const [port = ""] = /:\d{2,5}$/.exec(value) ?? [];
+  if (!isHttp || /MONGO/.test(name)) return scheme === undefined ? NO_HOST + port : `${scheme}://${NO_HOST}`;
   const dependency = name.replace(/(_(API|BASE|SERVICE|URL|URI|ENDPOINT|HOST))+$/, "").replaceAll(/\W/g, "_");
   return `\${dependency.${dependency.toLowerCase().replace(/^(?![a-z])|^(?=(host|port|user|password|database)$)/, "to_")}}`;
 }

@@ -5,7 +5,7 @@ import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
 import { MONGO, needsMongo } from "../databases/mongo-server.ts";
 import { type SpringBuild, springBuild } from "./spring-build.ts";
 import { springDatabase } from "./spring-database.ts";
-import { placeholderValues } from "./spring-placeholders.ts";
+import { placeholderValues, requiredPlaceholders } from "./spring-placeholders.ts";
 import { type SpringSettings, springSettings, variableOf } from "./spring-settings.ts";
 import { springTables } from "./spring-tables.ts";
 import { chained, type Stack } from "./stack.ts";
@@ -24,7 +24,7 @@ export function springStack(files: ProjectFiles): Stack | null {
   const { libraries, driver } = database;
   const has = (pattern: RegExp, env: Readonly<Record<string, string>>) => (pattern.test(libraries) ? env : {});
   const mongo = needsMongo(libraries) ? MONGO.url : NO_MONGODB;
-  return {
+  const stack = {
     title: "Spring Boot",
     install: chained(build.install, driver?.install),
     migrate: tables.migrate,
@@ -53,6 +53,7 @@ export function springStack(files: ProjectFiles): Stack | null {
     libraries,
     notes: [...(build.others.length > 0 ? [withoutOthers(build)] : []), ...database.notes, ...(tables.notes ?? [])],
   };
+  return { ...stack, required: requiredPlaceholders(files, settings, stack.env, libraries) };
 }
 
 function withoutOthers({ module, others }: SpringBuild): string {

@@ -24,6 +24,8 @@ export interface Stack {
   readonly workers?: Readonly<Record<string, string>>;
   /** Variables that the framework reads. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The variables without which the service does not start, each with a guessed value. */
+  readonly required?: readonly { readonly name: string; readonly value: string }[];
   readonly files?: Readonly<Record<string, string>>;
   /** What the user must know about this way to start. */
   readonly notes?: readonly string[];

@@ -1,0 +1,46 @@
+/** For `--run`: starts the service of the run while a suite runs on stores of its own. */
+
+import { backendsOf } from "../../api/run/backends.ts";
+import { StartedService } from "../../api/run/started-service.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
+import { Failure } from "../../core/fail.ts";
+import { manyListeners } from "../../runner/running-order.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { journeyTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import type { Session } from "../session.ts";
+import { singleStart } from "../start/single-start.ts";
+
+/** `on`: the SQLite file of the service. If this start fails, the run starts the service again, and reports why. */
+export async function startBesideSuite<Result>(
+  given: Given,
+  on: string | undefined,
+  session: Session,
+  suite: () => Promise<Result>,
+): Promise<Result> {
+  const { handOver, options } = session;
+  if (handOver === undefined || Object.keys(given.journeys ?? {}).length > 1) return suite();
+  const target = journeyTarget({ ...given, place: { ...given.place, ...(on !== undefined && { tables: { on } }) } });
+  checkHosts(target.file, options.allowHost ?? []);
+  await handOver.stop();
+  const abandoned = new AbortController();
+  const start = async (): Promise<void> => {
+    handOver.started = await StartedService.open(target, {
+      directory: handOver.reportDir,
+      backends: backendsOf({ ...singleStart(given, session).environment, skipAddressCheck: true }),
+      signal: manyListeners(AbortSignal.any([interruption(), abandoned.signal])),
+      progress: handOver.progress,
+    });
+    await handOver.started.observe();
+  };
+  const abandon = (error: unknown): never => {
+    abandoned.abort();
+    throw error;
+  };
+  const [ran, started] = await Promise.allSettled([suite().catch(abandon), start()]);
+  handOver.progress.end();
+  if (ran.status === "rejected" || started.status === "rejected") await handOver.stop();
+  if (ran.status === "rejected") throw ran.reason;
+  if (started.status === "rejected" && !(started.reason instanceof Failure)) throw started.reason;
+  return ran.value;
+}

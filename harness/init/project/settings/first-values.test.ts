@@ -1,0 +1,76 @@
+import { createPublicKey, generateKeyPairSync } from "node:crypto";
+import { expect, test } from "vitest";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { projectAt, startOf } from "../project.ts";
+import { madeUpValue } from "./env-values.ts";
+
+const GO = { "go.mod": "module shop", "main.go": "package main\nfunc main() { http.ListenAndServe() }\n" };
+
+async function variablesOf(files: Record<string, string>) {
+  const project = projectAt(await temporaryFiles(files));
+  const { variables } = startOf(project, project.stack ?? expect.unreachable(), []);
+  return Object.fromEntries(variables.map(({ name, value }) => [name, value]));
+}
+
+test.each([
+  ["pkcs1", () => generateKeyPairSync("rsa", { modulusLength: 1024 })],
+  ["sec1", () => generateKeyPairSync("ec", { namedCurve: "secp384r1" })],
+  ["pkcs8", () => generateKeyPairSync("ed25519")],
+] as const)("a key pair in %s gets another pair of the same form", (type, generate) => {
+  const { privateKey, publicKey } = generate();
+  const given = String(privateKey.export({ type, format: "pem" }));
+  const made = madeUpValue("PRIVATE_KEY", given.replaceAll("\n", "\\n"));
+  const encoded = madeUpValue("PUBLIC_KEY", btoa(String(publicKey.export({ type: "spki", format: "pem" }))));
+  expect(made.split("\n")[0]).toBe(given.split("\n")[0]);
+  expect(createPublicKey(made).asymmetricKeyType).toBe(publicKey.asymmetricKeyType);
+  expect([publicKey, createPublicKey(atob(encoded))].map((one) => one.equals(createPublicKey(made)))).toEqual([
+    false,
+    true,
+  ]);
+});
+
+test("a made-up value keeps the colon of a port, the unit of a time, and the length of a cipher's key", async () => {
+  const env = `LISTENING_PORT=":8080"\nGRPC_PORT=:9090\nRPC_BIND=:7000\nGRACE=1h30m\nAES_KEY=${"x!".repeat(8)}`;
+  expect(await variablesOf({ ...GO, ".env": env })).toMatchObject({
+    LISTENING_PORT: ":${port}",
+    GRPC_PORT: ":${port.grpc}",
+    RPC_BIND: ":${sharedPort.rpcbind}",
+    GRACE: "1h",
+    AES_KEY: expect.stringMatching(/^[^!]{16}$/),
+  });
+});
+
+test.each([
+  ["127.0.0.1", ["${dependency.smtp.host}", "${dependency.smtp.port}"]],
+  ["", [undefined, undefined]],
+])("a mail server with the default host %j gets %j", async (host, expected) => {
+  const code = `app = FastAPI()\nsend(os.getenv("MAIL_SERVER", "${host}"), int(os.getenv("MAIL_PORT", 1025)))`;
+  const { MAIL_SERVER, MAIL_PORT } = await variablesOf({ "requirements.txt": "fastapi", "main.py": code });
+  expect([MAIL_SERVER, MAIL_PORT]).toEqual(expected);
+});
+
+test("the optional webhooks and providers in the tags of a Go struct stay off", async () => {
+  const needed = ["SHOP_DATABASE_URL", "SHOP_BANK_URL", "SHOP_BANK_API_KEY", "SHOP_JWT_SECRET"];
+  const optional = ["SHOP_WEBHOOK_URL", "SHOP_SEARCH_URL", "SHOP_SEARCH_KEY", "SHOP_AWS_SECRET_ACCESS_KEY"];
+  const fields = [...needed, ...optional].map((name) => `\tValue string \`envconfig:"${name}"\``).join("\n");
+  const names = Object.keys(await variablesOf({ ...GO, "config.go": fields, "search.go": 'if c.Search.URL != "" {' }));
+  expect(names.filter((name) => name.startsWith("SHOP_"))).toEqual(needed);
+});
+
+test("each placeholder of Spring without a default has a value of its type before the first start", async () => {
+  const properties = [
+    "shop.name=${SHOP_TITLE}",
+    "shop.strict=${STRICT}",
+    "shop.color=${COLOUR:red}",
+    "shop.home=${user.home}",
+    "server.port=${OWN_NUMBER}",
+  ];
+  const variables = await variablesOf({
+    "pom.xml": "<artifactId>spring-boot-starter-web</artifactId>",
+    "src/main/resources/application.properties": properties.join("\n"),
+    "src/main/java/App.java":
+      '@SpringBootApplication class App {\n@Value("${shop.vat-rate}")\nprivate int rate;\nprivate boolean strict; }',
+  });
+  expect(variables).toMatchObject({ SHOP_TITLE: "idemproof", STRICT: "false", SHOP_VAT_RATE: "10" });
+  expect(["COLOUR", "USER_HOME", "OWN_NUMBER"].filter((name) => name in variables)).toEqual([]);
+});

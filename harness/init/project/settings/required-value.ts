@@ -1,0 +1,26 @@
+/** Chooses a value for a variable without which the service does not start. */
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { Drivers } from "../databases/store-variables.ts";
+import { sqlKindOf } from "../stacks/stack.ts";
+import { envAssignments } from "./env-files.ts";
+import { isHarmless, madeUpValue } from "./env-values.ts";
+import { variablesFor } from "./variables.ts";
+
+/** By the end of the name. A switch is off, so that it starts no optional feature. */
+const TYPICAL = [
+  [/(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|_IN|INTERVAL|DELAY)$/, "3600"],
+  [/(ROUNDS|RETRIES|ATTEMPTS|_COUNT|THREADS|WORKERS)$/, "4"],
+  [/ENABLED?$/, "false"],
+  [/CRON$/, "0 0 0 1 1 *"],
+  [/(EMAIL|MAIL_(FROM|SENDER))$/, "idemproof@example.com"],
+] as const;
+
+/** `ofType`: a value of the type that the code declares for the variable. */
+export function requiredValue(name: string, files: ProjectFiles, drivers: Drivers, ofType?: string): string {
+  if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return "${scratch}/app.db";
+  const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
+  const own = envAssignments(files, [], "").find((one) => one.name === name && one.value !== "")?.value ?? "";
+  const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
+  const [, typical] = TYPICAL.find(([ending]) => ending.test(name)) ?? [];
+  return usual?.value ?? (isHarmless(name, own) ? own : (kind ?? typical ?? ofType ?? madeUpValue(name, own)));
+}

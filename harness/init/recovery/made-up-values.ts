@@ -1,0 +1,24 @@
+/** A service may fail on a value that `init` made up, with an error that names no variable. */
+import { escaped } from "../../core/escaped.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { isMadeUp } from "../journeys/journey-variables.ts";
+import type { Given } from "../proposal/proposal.ts";
+import type { Service } from "../start/service.ts";
+
+export const ASKED_FOR = "the service asked for it";
+
+/** A line for the user, or "". Addresses of the run and the user's own values are left out. */
+export function madeUpText({ place, own, chosen, reasons }: Given, { variables, withheld = [] }: Service): string {
+  const guesses = [...variables, ...withheld].filter((one) => one.isGuessed || isMadeUp(one));
+  const names = Object.entries(mapIn(place, ["start", "env"]))
+    .filter(([name]) => (chosen?.env?.[name] ?? valueIn(own, ["start", "env", name])) === undefined)
+    .filter(([, value]) => !/\$\{(?!sharedPort|scratch)/.test(String(value)))
+    .map(([name]) => name)
+    .filter(
+      (name) =>
+        guesses.some((one) => one.name === name && !one.isCopied) || reasons?.[`start/env/${name}`] === ASKED_FOR,
+    );
+  return names.length === 0
+    ? ""
+    : `init made up the values of ${escaped(names.join(", "))}. If the service needs another one, set it in start.env or with --env\n`;
+}
