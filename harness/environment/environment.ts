@@ -23,8 +23,8 @@ import { withDocuments } from "./dependency-documents.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { LineHook } from "./lines/line-hook.ts";
 import { checkEnvironment } from "./machine/platform.ts";
-import type { Links } from "./network/links.ts";
 import { freePort } from "./network/port.ts";
+import { ResetLink } from "./network/reset-link.ts";
 import { replicaRoutes, withLinks } from "./network/routes.ts";
 import { endInWords } from "./process/exit-in-words.ts";
 import { SCRATCH_PREFIX, servePauses, socketOf } from "./process/pause-socket.ts";
@@ -64,9 +64,9 @@ interface OpenOptions extends EnvironmentOptions {
 export class Environment implements AsyncDisposable {
   readonly #reaper: Reaper | null;
   readonly target: RunningTarget;
-  readonly #links: Links | null;
+  readonly #links: AsyncDisposable | null;
 
-  private constructor(reaper: Reaper | null, target: RunningTarget, links: Links | null) {
+  private constructor(reaper: Reaper | null, target: RunningTarget, links: AsyncDisposable | null) {
     this.#reaper = reaper;
     this.target = target;
     this.#links = links;
@@ -105,7 +105,7 @@ export class Environment implements AsyncDisposable {
 
 interface Started {
   readonly running: RunningTarget;
-  readonly links: Links | null;
+  readonly links: AsyncDisposable | null;
 }
 
 async function startAll(reaper: Reaper, target: Target, options: OpenOptions): Promise<Started> {
@@ -140,7 +140,11 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     file.start === undefined
       ? given
       : await startTarget(reaper, target, file.start, given, servers, { ...options, preparation, ports, sandbox });
-  return { running: await withLinks(running, servers), links: servers.network.links };
+  const [linked, { links }, [first]] = [await withLinks(running, servers), servers.network, running.urls];
+  if (links !== null || !file.journeys || !options.usesLinks || first?.protocol !== "http:")
+    return { running: linked, links };
+  const link = new ResetLink(first);
+  return { running: await link.addTo(linked), links: link };
 }
 
 async function startTarget(

@@ -150,7 +150,9 @@ export const start = z.strictObject({
   toxiproxy: z
     .boolean()
     .optional()
-    .describe("`false` for a service that fails with Toxiproxy. A run then injects no network faults"),
+    .describe(
+      "`false` for a service that fails with Toxiproxy. A run then injects no network faults, except the lost response of a journey",
+    ),
   skipMigrations: z
     .array(z.string().min(1))
     .optional()
