@@ -2,6 +2,7 @@
  * Makes the processes of a service note which lines send their statements and calls. That slows them, so the hook is
  * dormant until it is switched on.
  */
+
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { copyFile, mkdir, readdir } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
@@ -13,6 +14,7 @@ import type { StartCommand } from "../process/reaper-messages.ts";
 import { copyPythonHook } from "../python/python-hook.ts";
 import { withoutLinks } from "../sandbox/paths.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
+import { blamesServiceVariable } from "../start/blamed-variables.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
 
 const PREFIX = "idemproof-lines-";
@@ -94,6 +96,8 @@ export class LineHook implements Disposable {
       const namesHook = NAMES_HOOK.test(error.log ?? "");
       // A second wait would double the time to the message about a slow service.
       if (error.service.isLate && !namesHook) throw error;
+      const isInvolved = this.isLoaded || error.log?.includes(PREFIX);
+      if (!namesHook && (!isInvolved || blamesServiceVariable(error.log))) throw error;
       this.#isLeftOut = true;
       // The second message has the log of both starts.
       const started = await start().catch((second: unknown) =>
@@ -142,7 +146,7 @@ function textAt(path: string): string {
   return existsSync(path) ? readFileSync(path, "utf8") : "";
 }
 
-function repositoryOf(folder: string): string | undefined {
+export function repositoryOf(folder: string): string | undefined {
   if (existsSync(join(folder, ".git"))) return folder;
   return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder));
 }
