@@ -8,6 +8,7 @@ import { reportedAction } from "./failures/keyless.ts";
 import { TRIGGERS } from "./failures/trigger.ts";
 import { reportedSequence } from "./fuzz/sequence-report.ts";
 import { failedRoute } from "./reported-route.ts";
+import { reportedScript } from "./reported-script.ts";
 import { reportedSource, reportedTrace } from "./reported-trace.ts";
 
 const witness = z.strictObject({
@@ -117,12 +118,14 @@ export const violationSchema = z.strictObject({
       title: z.string(),
       code: z.string(),
       text: z.string(),
+      steps: z.array(z.string()).optional().describe("`text` as a list, if the repair has several steps"),
       facts: z.array(z.string()),
       source: reportedSource.optional(),
     })
     .optional(),
   /** Ids of the attempts that the invariant names. */
   attempts: z.array(z.string()),
+  script: reportedScript.optional().describe("For the violation that leads a cause: how to see it without Idemproof"),
   /** The few attempts that prove it. */
   witnesses: z.array(witness),
   /** What happened, step by step. Only for the violation that shows a cause. */

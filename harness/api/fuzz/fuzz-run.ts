@@ -1,4 +1,5 @@
 /** One run of the engine in which the search chooses the scenarios. */
+
 import { namesIn } from "../../core/placeholder.ts";
 import { storeNamed } from "../../environment/store.ts";
 import { HistoryBuilder } from "../../history/history-builder.ts";
@@ -21,6 +22,7 @@ import { searchGroups } from "../explore/group-search.ts";
 import { ownCommand } from "../own-command.ts";
 import { type RunOptions, run } from "../run/engine.ts";
 import { FailureWatch } from "../run/failure-watch.ts";
+import { withRoutesInCode } from "../run/routes-in-code.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { scenariosOfPart } from "../target/part-scenarios.ts";
 import { withRouteChoice } from "../target/route-selection.ts";
@@ -93,7 +95,7 @@ async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOpt
     usesLinks: false,
   }));
   const watch = new FailureWatch({ bail: false, failOnLimits: false, known: undefined }, options.progress);
-  return run(target, scenarios, invariants, {
+  return run(await withRoutesInCode(target, false), scenarios, invariants, {
     ...options,
     onEvent: watch.onEvent,
     play: (stages, all, size, progress) => runAll(stages, all, size, progress, undefined, watch),

@@ -1,11 +1,13 @@
 /** The report of a judged run, of operations or of journeys. */
+
 import { journeyReport } from "../../journeys/report/journey-report.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { makeReport } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";
+import { withOperationScripts } from "../../report/scripts/with-scripts.ts";
 
 /** `known` only keeps the causes of known and of new failures apart. */
 export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Report {
-  return makeReport(judgement, journeyReport, known);
+  return withOperationScripts(makeReport(judgement, journeyReport, known), judgement.history);
 }

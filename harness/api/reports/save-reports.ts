@@ -1,4 +1,5 @@
 /** Writes the reports of a run into its folder. For a client, `judgement` is null. */
+
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
@@ -6,6 +7,7 @@ import type { Judgement } from "../../judge/judge.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { removeOlderScripts, scriptFilesOf } from "./script-files.ts";
 
 export const PAGE = "report.html";
 const NO_PAGE =
@@ -35,7 +37,9 @@ export async function saveReportsWith(
   json = jsonReport(report),
 ): Promise<void> {
   const { junitReport } = await import("../../report/reporters/junit.ts");
+  await removeOlderScripts(report, directory);
   await writeReportFiles(directory, {
+    ...scriptFilesOf(report),
     "report.json": json,
     "junit.xml": junitReport(report),
     "report.md": markdownReport(report),

@@ -5,10 +5,12 @@ import type { Target } from "../../model/target/target.ts";
 /** `isWhole`: no route is left out. Otherwise the target gets only the code. */
 export async function withRoutesInCode(target: Target, isWhole = true): Promise<Target> {
   const { journeys, start } = target.file;
-  if (!journeys || !start) return target;
+  if (!start) return target;
   const { ProjectFiles } = await import("../../detect/source/project-files.ts");
   const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
   const files = new ProjectFiles(resolve(target.directory, start.directory ?? "."));
+  // Operations need the code only to search for statements, in the languages that give no stack.
+  if (!journeys) return { ...target, texts: () => files.texts.filter(({ path }) => !/\.([cm]?[jt]s|py)$/.test(path)) };
   return {
     ...target,
     ...(isWhole && { routesInCode: writingRoutesIn(files) }),

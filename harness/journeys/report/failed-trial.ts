@@ -74,7 +74,9 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     trial: words,
     trigger: `${triggerInWords(outcome)}${words.slice(trial.words.length)}`,
     got,
-    expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
+    expected: state
+      ? `${state.expected}, as after ${assessment.clean.words.replace(/ with new key \d+/g, "")}`
+      : violation.expected,
     details: [...regression, ...details],
   };
   const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));

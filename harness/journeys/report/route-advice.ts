@@ -20,6 +20,9 @@ import {
   severalTransactions,
   swallowedError,
 } from "./repairs/faults.ts";
+import { identityRepair } from "./repairs/identity.ts";
+import { jobEndsApart, jobIgnoresKey } from "./repairs/jobs.ts";
+import { ignoredKeyError, withWholeClaim } from "./repairs/key-layer.ts";
 import { keyLifeRepair } from "./repairs/key-life.ts";
 import {
   deletedKey,
@@ -32,6 +35,7 @@ import {
   usedKey,
 } from "./repairs/keys.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
+import { leftByRefusal } from "./repairs/refusals.ts";
 import {
   finishedJobTaken,
   ignoredGuard,
@@ -50,12 +54,14 @@ type Rule = (seen: Seen) => Repair | undefined;
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
   repeat: [
     limitBeforeKey,
+    leftByRefusal,
     finishedJobTaken,
     keyOfCredential,
     deletedKey,
     recognisedRepeat,
     ignoredGuard,
     keysInMemory,
+    jobIgnoresKey,
     unrecordedRequest,
     unguardedRepeat,
   ],
@@ -63,6 +69,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   order: [earlyEvent, lateEvent],
   fault: [
     ignoredLookupError,
+    ignoredKeyError,
     doubleTakeover,
     unstableProviderKey,
     deletedKey,
@@ -72,6 +79,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     endlessLock,
     earlyAcknowledgement,
     jobEndedFirst,
+    jobEndsApart,
     keyInRedis,
     keyBeforeWork,
     keyAfterWork,
@@ -83,7 +91,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
 };
 
 /** The rules for a trial that went wrong only in its final retry, which points to a lost or unsaved idempotency key. */
-const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, keyInRedis, keyAfterWork];
+const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, ignoredKeyError, keyInRedis, keyAfterWork];
 
 /** The rules for fuzzed sequences. The other fault rules assume that only the first request had a fault. */
 const OF_SEQUENCE: readonly Rule[] = [
@@ -98,7 +106,8 @@ const OF_SEQUENCE: readonly Rule[] = [
 export function repairOf(seen: Seen): Repair | undefined {
   const { history } = seen;
   if (history.trace === undefined || history.trace.isCut) return undefined;
-  const repair = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);
+  const matched = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);
+  const repair = withWholeClaim(seen, matched);
   const statements = seen.statements.map(({ step }) => step.text);
   return repair && history.trace.unseen === undefined
     ? { ...repair, ...fittedToStatements(repair, statements) }
@@ -111,5 +120,5 @@ function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule
   const rules = route.trial === words ? ofTrial : OF_FINAL_REPEAT.slice(0, fault ? undefined : 1);
   // Skip `keyLifeRepair` for fuzzed trials.
   // It assumes that the route handles plain errors correctly, which the fuzzer has not checked.
-  return [...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
+  return [identityRepair, ...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
 }

@@ -2,35 +2,30 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import { lineText, type Source } from "../../core/source-line.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
 import { routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { TRIGGERS } from "../../report/failures/trigger.ts";
 import type { IsKnown } from "../../report/journey-report.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
-import { severityOf } from "../../report/reported-route.ts";
+import { routeHeadline, severityOf } from "../../report/reported-route.ts";
 import { witnessOf } from "../../report/reported-violation.ts";
-import { followsFromRace } from "../../report/same-race.ts";
 import type { Case } from "../../report/trace/case.ts";
 import { traceOf } from "../../report/trace/make-trace.ts";
 import { isWrong } from "../judge/assessment.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
+import { transactionOf } from "./repairs/key-layer.ts";
 import { type Repair, seenIn } from "./repairs/seen.ts";
 import { repairOf } from "./route-advice.ts";
 import { routeRemarks } from "./route-remarks.ts";
+import { routeScript } from "./route-script.ts";
 import { routeSource } from "./route-source.ts";
+import { followsFrom, haveOneCause, isFurtherStep, type Listed } from "./same-cause.ts";
 
 type Cause = NonNullable<Report["causes"]>[number];
-
-interface Listed extends FailedTrial {
-  readonly reported: ReportedViolation;
-  readonly repair: Repair | undefined;
-}
 
 /**
  * Lists the violations and their causes.
@@ -52,20 +47,22 @@ export function routeFailuresOf(
     }),
   );
   const kinds = [...grouped(all, ({ reported }) => isKnown?.(reported)).values()];
-  const causes = kinds
-    .flatMap(causesOf)
-    .sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route))
-    .map(({ cause }) => cause);
-  const shown = new Map(causes.map(({ violation, recipe }) => [violation, recipe]));
+  const found = kinds.flatMap(causesOf).sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route));
   // The trace normally belongs to the reproduction steps (`recipe`). If the history has none, attach it to the violation.
-  const violations = all.map((one) =>
-    shown.has(one.reported.id) && !shown.get(one.reported.id) ? traced(one) : one.reported,
+  const shown = new Map(
+    found.map(({ lead, cause, script }) => [
+      cause.violation,
+      { ...(cause.recipe ? lead.reported : traced(lead)), ...(script && { script }) },
+    ]),
   );
-  return { violations, causes };
+  return {
+    violations: all.map(({ reported }) => shown.get(reported.id) ?? reported),
+    causes: found.map(({ cause }) => cause),
+  };
 }
 
-function causesOf(all: readonly Listed[]): readonly { readonly lead: Listed; readonly cause: Cause }[] {
-  const culpritOf = (one: Listed) => all.find((other) => followsFromRace(one.route, other.route));
+function causesOf(all: readonly Listed[]) {
+  const culpritOf = (one: Listed) => all.find((other) => followsFrom(one, other));
   const rootOf = (one: Listed): Listed => {
     const culprit = culpritOf(one);
     return culprit ? rootOf(culprit) : one;
@@ -78,8 +75,30 @@ function causesOf(all: readonly Listed[]): readonly { readonly lead: Listed; rea
   }
   return clusters.map(ledBy).map((members) => {
     const followers = all.filter((one) => culpritOf(one) && members.includes(rootOf(one)));
-    return { lead: members[0], cause: causeOf(members, followers) };
+    const lead = withFurtherSteps(members);
+    return { lead, cause: causeOf([lead, ...members.slice(1)], followers), script: routeScript(members) };
   });
+}
+
+/** Completes a repair that rewrites the code for keys, so that it covers each failure of its cause. */
+function withFurtherSteps([lead, ...others]: readonly [Listed, ...Listed[]]): Listed {
+  const { repair } = lead;
+  if (!repair?.isWholeClaim) return lead;
+  const kinds = [...grouped(others, (one) => one.repair?.id)].flatMap(([id, [one]]) => (id === repair.id ? [] : one));
+  const steps = kinds.flatMap((one) => (one.repair && isFurtherStep(one.repair) ? one.repair.text : []));
+  const routes = [
+    ...grouped(
+      others.filter((one) => one.repair?.isWholeClaim && one.route.name !== lead.route.name),
+      ({ route }) => route.name,
+    ),
+  ];
+  const text = [
+    repair.text,
+    ...steps,
+    ...routes.map(([name, [one]]) => `For ${name}, use ${transactionOf(one)}.`),
+  ].join("\n");
+  const facts = [...repair.facts, ...kinds.map(({ route }) => `The same code fails in ${routeHeadline(route)}.`)];
+  return { ...lead, reported: { ...lead.reported, advice: adviceOf({ ...repair, text, facts }) } };
 }
 
 function listed(failed: FailedTrial, invariant: string, number: number, writers: readonly string[]): Listed {
@@ -113,18 +132,27 @@ function listed(failed: FailedTrial, invariant: string, number: number, writers:
     repeat: [run.command, ...(isGenerated(failed.trial.plan) ? [`--seed ${run.seed}`] : []), ...flags].join(" "),
     replay: run.recipe ? `${run.recipe.command} ${id}` : "",
   };
-  return { ...failed, reported, repair };
+  return { ...seen, reported, repair };
 }
 
 function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation["advice"] {
-  return { id, title, text, facts, code: "", ...(about?.source && { source: [...about.source] }) };
+  const steps = text.split("\n");
+  return {
+    id,
+    title,
+    text: steps.join(" "),
+    ...(steps.length > 1 && { steps }),
+    facts,
+    code: "",
+    ...(about?.source && { source: [...about.source] }),
+  };
 }
 
 /**
- * Orders failures for grouping: those with a suggested fix first, then by the most common trigger,
+ * Orders failures for grouping: those with the widest fix first, then by the most common trigger,
  * then by the fewest concurrent requests.
  */
-function rankOf({ reported, trigger, trial }: Listed): number {
+function rankOf({ repair, trigger, trial }: Listed): number {
   const [step] = trial.plan?.steps ?? [];
   const atOnce =
     trial.kind === "at-once"
@@ -134,58 +162,7 @@ function rankOf({ reported, trigger, trial }: Listed): number {
         : step?.do === "fail" && step.hasDuplicate
           ? 2
           : 1;
-  return (reported.advice ? 0 : 100) + 10 * TRIGGERS.indexOf(trigger) + atOnce;
-}
-
-/**
- * Whether two failures share a root cause: they blame the same source line, or similar trials harm the same table and
- * suggest no different fixes.
- */
-function haveOneCause(lead: Listed, other: Listed): boolean {
-  const [ours, theirs] = [lead.route, other.route];
-  const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
-  // Keep these two defects apart: an idempotency key with too wide a scope, and a payload that is not compared.
-  if (lead.keyUse && other.keyUse && (lead.keyUse.by === "payload") !== (other.keyUse.by === "payload")) return false;
-  if (haveOneLine(lead, other)) return true;
-  if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
-  const [place = ""] = theirs.places;
-  // Do not merge an exceeded limit, an expired lease, or a lost idempotency key into an unrelated plain race,
-  // which would hide it.
-  const isAlike = occasionOf(lead) === occasionOf(other);
-  if (!isAlike && !(occasionOf(other) === "limit" && ours.places.includes(place))) return false;
-  if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
-    return (
-      theirs.places.some((one) => ours.places.includes(one)) ||
-      (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
-    );
-  const [ourLine, theirLine] = [lead, other].map(({ reported }) => innermost(reported.route?.source));
-  const hasOtherLine = ourLine !== undefined && theirLine !== undefined && ourLine !== theirLine;
-  const hasOtherStatement = hasOtherLine || repair?.facts.join() !== otherRepair?.facts.join();
-  return (
-    ours.places[0] === place &&
-    lead.wrong[0]?.column === other.wrong[0]?.column &&
-    place !== "response" &&
-    lead.violation.harm === other.violation.harm &&
-    !hasOtherStatement
-  );
-}
-
-/** Whether both failures suggest the same fix at the same source line. */
-function haveOneLine({ repair: ours }: Listed, { repair: theirs }: Listed): boolean {
-  if (ours === undefined || theirs === undefined || ours.id !== theirs.id) return false;
-  return (["about", "sharedStep"] as const).some((step) => {
-    const line = innermost(ours[step]?.source);
-    return line !== undefined && line === innermost(theirs[step]?.source);
-  });
-}
-
-function innermost([line]: Source = []): string | undefined {
-  return line && lineText(line);
-}
-
-function occasionOf({ trial: { plan, end } }: Listed): "limit" | "lease" | "final-repeat" | "plain" {
-  if (plan && isRaceForLimit(plan)) return "limit";
-  return end.hasExpired ? "lease" : end.beforeRepeat ? "final-repeat" : "plain";
+  return (repair?.isWholeClaim ? 0 : repair ? 100 : 200) + 10 * TRIGGERS.indexOf(trigger) + atOnce;
 }
 
 /**
@@ -196,7 +173,9 @@ function ledBy(members: readonly [Listed, ...Listed[]]): [Listed, ...Listed[]] {
   const costOf = ({ route, reported }: Listed): number =>
     2 * severityOf(route) + Number(reported.route?.source === undefined);
   const lead = members
-    .filter(({ repair }) => repair?.id === members[0].repair?.id)
+    .filter(
+      ({ repair }) => repair?.id === members[0].repair?.id && repair?.isWholeClaim === members[0].repair?.isWholeClaim,
+    )
     .reduce((best, one) => (costOf(one) < costOf(best) ? one : best));
   return [lead, ...members.filter((one) => one !== lead)];
 }

@@ -7,7 +7,7 @@ import type { FaultForm } from "../../model/run/fault-form.ts";
 import { faultInWords, pointInWords } from "../../model/run/handler-words.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
-import type { HandlerFault } from "../../model/run/trial-plan.ts";
+import { type HandlerFault, isRaceForLimit, type TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Outcome } from "./outcome.ts";
 
 const OF_FORMS: Readonly<Record<FaultForm, (point: string) => string>> = {
@@ -22,6 +22,8 @@ export function triggerInWords({ group, trial, keyUse }: Outcome): string {
   const { route, evidence } = group.facts;
   if (keyUse?.by === "user") return `another user sends the same key to ${route}`;
   const [step, ...others] = trial.plan?.steps ?? [];
+  const atLimit = trial.plan && limitInWords(route, trial.plan);
+  if (atLimit) return atLimit;
   // Reword only the standard description of a fault, since a custom one may say more, such as "two retries at once".
   const ofFault = step?.do === "fail" && `${step.member} with ${faultInWords(step.fault)}`;
   if (step?.do === "fail" && others.length === 0 && trial.words === ofFault)
@@ -29,6 +31,19 @@ export function triggerInWords({ group, trial, keyUse }: Outcome): string {
   if (step?.do === "overtake" && trial.words.includes(" with its duplicate before the ") && others.length === 0)
     return plainRequests(trial.words.replace(" with its duplicate before the ", ": a duplicate runs before its "));
   return plainRequests(trial.words);
+}
+
+/** The numbered keys and the earlier requests of such a trial say nothing to a reader. */
+function limitInWords(route: string, plan: TrialPlan): string | undefined {
+  const [step] = plan.steps;
+  if (!isRaceForLimit(plan)) return undefined;
+  if (plan.isRetryAtLimit) return `${route} uses up a limit, such as the last funds, and is then retried`;
+  if (plan.kind === "repeat") return `${route} uses up a limit, such as the last funds, and a new request follows`;
+  const moment =
+    step?.do === "overtake"
+      ? `: one runs ${step.isAfter ? "after" : "before"} the other's ${plainPlaces(pointInWords(step.at))}`
+      : "";
+  return `two different requests to ${route} race when a limit, such as a balance, has room for only one${moment}`;
 }
 
 function failureInWords(fault: HandlerFault, keyRecords: readonly string[]): string {

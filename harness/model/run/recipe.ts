@@ -2,11 +2,13 @@
  * A recipe is the part of a plan that a failure needs. A trial runs a recipe once, alone. Trials come after the end of a
  * run, and never change its verdict.
  */
+
 import type { RunHistory } from "./history.ts";
 import type { Violation } from "./invariant.ts";
 import type { Minimised } from "./minimised.ts";
 import type { RouteTrial } from "./route-group.ts";
 import type { AttemptPlan, Step } from "./scenario.ts";
+import type { NoScript, TrialScript } from "./script-plan.ts";
 import type { Trace } from "./trace.ts";
 import { isOverlap, type TrialPlan } from "./trial-plan.ts";
 
@@ -63,6 +65,8 @@ export interface ConfirmedTrial extends RouteTrial {
   readonly trace?: Trace;
   /** One transaction can hold all that the service writes to tables. */
   readonly hasOneDatabase?: boolean;
+  /** Absent for a trial with a fault, and in older histories. */
+  readonly script?: TrialScript | NoScript;
 }
 
 /** A recipe, or why there is none. */

@@ -14,8 +14,8 @@ interface Words {
 export function fittedToStatements({ title, text }: Words, statements: readonly string[]): Words {
   if (statements.some((one) => SQL.test(one))) return { title, text };
   const sentences = text
-    .split(/(?<=\.) (?=[A-Z])/)
-    .filter((one) => !one.startsWith("In SQL"))
+    .split(/(?<=\.)\s(?=[A-Z])/)
+    .filter((one) => !one.startsWith("In SQL") && !one.includes("that index"))
     .map((one) => (OF_SQL.test(one) ? INSTEAD : one));
   return {
     title: title.replace("under a unique constraint", "with one atomic write"),

@@ -17,6 +17,7 @@ import { listenToCalls } from "./call-listener.ts";
 import { HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 import { keptSteps, type TracedScenario } from "./kept-steps.ts";
 import { followLogs, type LogSource } from "./log-reader.ts";
+import { withSearchedLines } from "./searched-lines.ts";
 import { StatementListener } from "./statement-listener.ts";
 
 /** Work may follow a response, as a late commit does. */
@@ -68,7 +69,7 @@ export async function recordTraces(stage: Stage): Promise<void> {
   const { heard, scenarios } = recording;
   for (const [{ id, log }, { steps, isCut }] of keptSteps(heard, scenarios)) {
     const trace = {
-      steps,
+      steps: withSearchedLines(steps, stage.target),
       isCut,
       ...storesOf(stage),
       ...(scenarios.length === 1 && { isAlone: true as const }),

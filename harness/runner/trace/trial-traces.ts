@@ -17,6 +17,7 @@ import { type Heard, HeardSteps } from "./heard.ts";
 import { hasFound, namedSteps, STEPS_MAX, type TracedScenario } from "./kept-steps.ts";
 import { PlayLines } from "./play-lines.ts";
 import { listen, storesOf } from "./recorder.ts";
+import { withSearchedLines } from "./searched-lines.ts";
 import { sqliteSteps } from "./sqlite-steps.ts";
 import { withTimedLines } from "./timed-lines.ts";
 
@@ -173,7 +174,7 @@ export class TrialTraces implements Disposable {
     const stores = storesOf(this.#stage, ofSqlite.length > 0);
     const isOfSqlite = ofSqlite.length > 0 && Object.keys(this.#stage.running.databases).length === 0;
     return {
-      steps: steps.slice(0, STEPS_MAX),
+      steps: withSearchedLines(steps.slice(0, STEPS_MAX), this.#stage.target),
       isCut,
       isAlone: true,
       ...stores,

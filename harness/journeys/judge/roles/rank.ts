@@ -8,6 +8,9 @@ import { isBookkeeping, isNamedAsCode, isNamedAsQuantity, isNamedAsRecord, isSta
 import { amountOfCall, hasClearQuantity, isOtherNumber, quantitiesIn } from "./quantities.ts";
 import { promisesOnce } from "./roles.ts";
 
+const MOVES_MONEY = /refund|pay|transfer|withdraw|disburse|charge|capture|debit/i;
+const NOTIFIES = /hook|notif|callback|mail|sms|message|slack|receipt|\bevents?\b/i;
+
 /** Sorts the differences so that the most harmful comes first. */
 export function byHarm(group: RouteGroup, differences: readonly StateDifference[]): readonly StateDifference[] {
   const ranks = new Map(differences.map((one) => [one, ranksOf(group, one)]));
@@ -16,7 +19,7 @@ export function byHarm(group: RouteGroup, differences: readonly StateDifference[
 
 export function damageOf(group: RouteGroup, difference: StateDifference): Damage {
   const { change, side } = difference;
-  if (change.kind === "call") return amountOfCall(change) ? "wrong-amount" : "wrong-call";
+  if (change.kind === "call") return amountOfCall(change) && !isNotification(change) ? "wrong-amount" : "wrong-call";
   if (side === "other") return damageOfCell(group, difference);
   if (isCopyOfWork(change.place)) return "other";
   if (change.kind === "delete") return side === "extra" ? "undone-state" : "other";
@@ -50,9 +53,12 @@ function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "
 function ranksOf(group: RouteGroup, difference: StateDifference): readonly number[] {
   const { change, column = "" } = difference;
   const { route, evidence } = group.facts;
+  const damage = damageOf(group, difference);
+  const mayOnlyReport = change.kind === "call" && damage === "wrong-amount" && !MOVES_MONEY.test(change.place);
   const size = difference.side === "other" ? Math.abs(Number(difference.actual) - Number(difference.expected)) : 0;
   return [
-    DAMAGES.indexOf(damageOf(group, difference)),
+    // A call that is not known to move money may only report an amount, so money in a table comes before it.
+    mayOnlyReport ? DAMAGES.indexOf("row-with-amount") + 0.5 : DAMAGES.indexOf(damage),
     Number(isCopyOfWork(change.place)) + Number(/audit/i.test(change.place)),
     Number(change.kind !== "call"),
     Number(!isState(column)),
@@ -63,6 +69,10 @@ function ranksOf(group: RouteGroup, difference: StateDifference): readonly numbe
     Number(difference.side === "other"),
     change.place.length,
   ];
+}
+
+function isNotification({ place, cells }: StateDifference["change"]): boolean {
+  return NOTIFIES.test(place) || "body/event" in cells;
 }
 
 /** Whether the table's name suggests a by-product of the real work, such as a log or an outbox. */

@@ -1,4 +1,5 @@
 /** Suggests fixes for how a service stores and looks up its idempotency keys. */
+
 import { hasNewKey, hasSecondCredential } from "../../../model/run/key-use.ts";
 import {
   isChange,
@@ -10,6 +11,7 @@ import {
   note,
   rowsOf,
 } from "../../../report/trace/timeline.ts";
+import { claimSteps } from "./key-layer.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
 const SCOPES = {
@@ -38,7 +40,7 @@ export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
       id: "compare-payloads",
       about: lookups.at(-1)?.step,
       title: "refuse a used key when the payload differs",
-      text: `Store a hash of the whole payload with the key, ${keyUse.field} included. Respond with 422 if it differs.`,
+      text: `Store a hash of the whole payload with the key, ${keyUse.field} included. Compare it wherever you replay a response, and respond with 422 if it differs.`,
       facts: [`Alone, another ${keyUse.field} has another effect. With a used key, it gets a success and has none.`],
     };
   // A hashed idempotency key cannot be recognized in a statement's values,
@@ -155,7 +157,8 @@ export function endlessLock({ first, last, violation, trial, group }: Seen): Rep
   };
 }
 
-export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }: Seen): Repair | undefined {
+export function keyBeforeWork(seen: Seen): Repair | undefined {
+  const { first, last, violation, trial, fitsTransaction } = seen;
   const [claim, ...others] = first.filter(isLasting);
   const isUndone = ["valid-request-refused", "missing-effect", "wrong-final-state"].includes(violation.kind);
   const hasLeftOnlyKey = claim?.step.hasKey && others.length === 0 && !last.includes(claim);
@@ -172,7 +175,8 @@ export function keyBeforeWork({ first, last, violation, trial, fitsTransaction }
         id: "commit-key-with-effect",
         about: claim.step,
         title: "commit the key and the effect in one transaction",
-        text: "Move this statement into the transaction of the work. A failure then takes the key back too.",
+        text: claimSteps(seen),
+        isWholeClaim: true,
         facts,
       }
     : {

@@ -134,7 +134,7 @@ describe("a repeat", () => {
     const claim = "insert into keys values (?) on conflict do nothing";
     const again = { ...KEY, result: "INSERT 0 0" };
     expect(advised({ rows: 2 }, [0, claim, KEY], [0, INSERT], [1, claim, again], [1, INSERT])).toBe(
-      `go on only if this statement has changed a row @ ${claim}`,
+      `claim the key, do the work, and store the response in one transaction @ ${claim}`,
     );
   });
 
@@ -195,7 +195,9 @@ describe("a fault", () => {
       [1, INSERT],
       [1, save, KEY],
     ];
-    expect(advised(TWICE, ...steps)).toBe(`store the key in SQL, in the transaction of the effect @ ${save}`);
+    expect(advised(TWICE, ...steps)).toBe(
+      `claim the key, do the work, and store the response in one transaction @ ${save}`,
+    );
     expect(advised(TWICE, [0, "select * from keys", KEY], ...steps)).toMatch(/^no repair/);
   });
 

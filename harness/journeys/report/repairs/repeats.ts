@@ -14,6 +14,7 @@ import {
 import { writesOnce } from "../../judge/right-ends.ts";
 import { amountIn } from "../../judge/roles/rank.ts";
 import { isInbox } from "../../judge/roles/roles.ts";
+import { stepsOfNewKey, transactionOf } from "./key-layer.ts";
 import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
 /** Detects a retry that finds the row of the first request, and still changes the state. */
@@ -37,7 +38,8 @@ export function recognisedRepeat({ first, last, route, wrong: [worst] }: Seen): 
 }
 
 /** Detects a duplicate that continues although its conditional write has changed no row. */
-export function ignoredGuard({ statements, effects, violation, group, route }: Seen): Repair | undefined {
+export function ignoredGuard(seen: Seen): Repair | undefined {
+  const { statements, effects, violation, group, route } = seen;
   // Count only inserts that record the request or book an amount.
   // An "insert if missing" of a customer is no duplicate check.
   const receipts = writesOnce(group)
@@ -51,14 +53,18 @@ export function ignoredGuard({ statements, effects, violation, group, route }: S
   const isLate = (guard: Statement): boolean =>
     statements.some((one) => one.step.text === guard.step.text && isLasting(one) && !isSameActor(one, guard));
   const guard = statements.find(
-    (one) => isGuard(one) && isLate(one) && effects.some((effect) => isSameActor(effect, one)),
+    (one) => isGuard(one) && isLate(one) && one.fate !== "undone" && effects.some((effect) => isSameActor(effect, one)),
   );
   if (guard === undefined || violation.harm !== "twice") return undefined;
+  const own = effects.filter((one) => isSameActor(one, guard));
+  const isInPlace = own.every(
+    ({ step }) => step.at > guard.step.at && (step.type === "call" || step.transaction === guard.step.transaction),
+  );
   return {
     id: guard.step.hasKey ? "atomic-claim" : "guard-the-write",
     about: guard.step,
     title: "go on only if this statement has changed a row",
-    text: "Run it before any other write or call. If it changes no row, another request has the work: roll back, and replay or refuse.",
+    text: `${isInPlace ? "" : `Run it first, in ${transactionOf(seen)}. `}If it changes no row, another request has the work: roll back, and replay or refuse.`,
     facts: [`${quoted(guard)} changes no row for the second request, which still does the work.`],
     notes: [note(guard.step, () => "this changes nothing, but the request still does its work")],
   };
@@ -79,7 +85,8 @@ export function keysInMemory({ trial, last, effects }: Seen): Repair | undefined
   };
 }
 
-export function unrecordedRequest({ group, trial, violation, first, last }: Seen): Repair | undefined {
+export function unrecordedRequest(seen: Seen): Repair | undefined {
+  const { group, trial, violation, first, last } = seen;
   const again = last.find((one) => isLasting(one) && first.some(({ step }) => step.text === one.step.text));
   const isLookup = (one: Statement): boolean =>
     one.step.kind === "read"
@@ -96,7 +103,13 @@ export function unrecordedRequest({ group, trial, violation, first, last }: Seen
       id: "recognise-retries",
       about: again.step,
       title: `record ${id}, and skip the work if it is there`,
-      text: `Insert ${id} under a unique index, in the transaction of the first write. Go on only if it was new. A null conflicts with nothing.`,
+      text: [
+        `Insert ${id} under a unique index, first in ${transactionOf(seen)}. Go on only if it was new. A null conflicts with nothing.`,
+        ...stepsOfNewKey(seen),
+        onceBy === "event"
+          ? "Acknowledge a known event with a success."
+          : "Store the response with the key, and send it to each retry.",
+      ].join("\n"),
       facts: [`No statement of the repeat finds ${id}, and it commits ${quoted(again)} again.`],
     }
   );

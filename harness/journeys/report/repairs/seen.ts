@@ -25,6 +25,7 @@ export interface Seen extends FailedTrial {
 export interface Repair {
   readonly id: string;
   readonly title: string;
+  /** One step in each line. */
   readonly text: string;
   readonly facts: string[];
   /** The traced statement or call whose code must change. */
@@ -33,6 +34,8 @@ export interface Repair {
   readonly notes?: readonly Remark[];
   /** The write that causes a lost update. Other routes that run the same source line have the same defect. */
   readonly sharedStep?: TracedStep;
+  /** It rewrites the code for keys, and so covers the other failures of that code. */
+  readonly isWholeClaim?: true;
 }
 
 const QUOTED_CHARACTERS = { wanted: 100, most: 200 };

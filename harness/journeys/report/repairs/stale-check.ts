@@ -8,7 +8,7 @@ import { isAt, isLasting, isSameActor, rowsOf } from "../../../report/trace/time
 import { isSurplus } from "../../judge/differences.ts";
 import { writesOnce } from "../../judge/right-ends.ts";
 import { isRecord } from "../../judge/roles/roles.ts";
-import type { Seen, Statement } from "./seen.ts";
+import { committedAt, type Seen, type Statement } from "./seen.ts";
 
 export interface StaleCheck extends StaleRead {
   /**
@@ -33,13 +33,31 @@ export const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by
 export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const { plan } = seen.trial;
   const isLimit = plan !== undefined && isRaceForLimit(plan);
-  const all = staleReads(seen.deeds).map((one) => checkOf(seen, one, isLimit));
+  const all = staleReads(seen.deeds)
+    .map((one) => checkOf(seen, one, isLimit))
+    .filter((one) => !isHarmless(seen, one));
   const order = isLimit ? ["overwrite", "sum", "state"] : ["overwrite", "absence", "state", "sum"];
+  // A row too many, whose absence the request has checked, also explains a wrong balance. The reverse is not true.
+  if (!isLimit && new Set(seen.trial.sent).size === 1 && seen.violation.harm === "twice") order.unshift("absence");
   const [best = []] = order.map((kind) => all.filter((one) => one.kind === kind)).filter((some) => some.length > 0);
   if (best.length > 0) return likeliest(best);
   const written = all.filter(({ write }) => write !== undefined);
   const rest = written.length > 0 ? written : all;
   return new Set(rest.map(({ read }) => read.step.text)).size === 1 ? likeliest(rest) : undefined;
+}
+
+/** Whether the trace shows that the request did not act on the stale value. */
+function isHarmless({ statements, wrong }: Seen, { read, missed, write }: StaleCheck): boolean {
+  if (write === undefined || !write.step.text.startsWith("update")) return false;
+  // An optimistic lock has accepted the write, so its row had not changed.
+  if (/\bwhere\b.*(version|revision) ?= ?[$?]/.test(write.step.text)) return true;
+  // The request has read the row again, and both changes have lasted. So another check let it through.
+  const hasBoth =
+    !isIncrement(write) &&
+    wrong.some((one) => one.side === "other" && isSurplus(one) && isAt(write, [one.change.place]));
+  const isFresh = ({ step }: Statement): boolean =>
+    step.text === read.step.text && step.at > committedAt(missed) && step.at < write.step.at;
+  return hasBoth && statements.some((one) => isFresh(one) && isSameActor(one, read));
 }
 
 function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: boolean): StaleCheck {

@@ -14,6 +14,7 @@ import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { ListedPhase } from "../phases.ts";
 import { gapInWords, PHASES } from "../phases.ts";
+import { withScripts } from "../trial-scripts.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
 /** Builds a route's record with its trials and coverage gaps. `isWhole` is false if the command runs only selected trials. */
@@ -62,6 +63,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...(lack !== undefined && { isUnfinished: true }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
+    trials: withScripts(route, group.trials),
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
     omitted: [
       ...group.omitted,

@@ -1,11 +1,13 @@
 /** What triggers a cause and how to repair it, as labelled lines for every format. */
 
+import { shellWord } from "../../../core/shell-word.ts";
 import { sourceText } from "../../../core/source-line.ts";
 import { recipeLines } from "../../failures/recipe-lines.ts";
 import { triggerText } from "../../failures/trigger.ts";
 import { sequenceLines } from "../../fuzz/sequence-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import type { FailedRoute } from "../../reported-route.ts";
+import { scriptNameOf } from "../../reported-script.ts";
 import { sourceOf } from "./failure-source.ts";
 import { interleavingTitle } from "./interleaving-text.ts";
 import type { Line } from "./shown-failure.ts";
@@ -61,12 +63,21 @@ export function routeFailureLines(cause: ToldCause, { got, expected, details }: 
   ];
 }
 
+/** The command that reproduces a failure without Idemproof. `page`: the path of report.html, which lies beside the script. */
+export function scriptLines({ id, script }: ReportedViolation, page = ""): readonly Line[] {
+  if (script === undefined) return [];
+  if ("whyNot" in script) return [["script", `none: ${script.whyNot}`]];
+  const file = shellWord(page.replace(/[^/\\]*$/, "") + scriptNameOf(id));
+  const words = [...script.secrets.map((name) => `${name}=…`), "node", file, script.urls > 1 ? "URL_1 URL_2" : "URL"];
+  return [["script", words.join(" ")]];
+}
+
 export function adviceLines({ trigger, advice, repair }: ReportedViolation): readonly Line[] {
   if (trigger === undefined) return repair === undefined ? [] : [["repair", repair]];
   if (advice === undefined) return [["repair", `unknown. ${NO_DIAGNOSIS}`]];
   return [
     ["repair", `${advice.title} (${advice.id})`],
-    ["how", advice.text],
+    ...(advice.steps?.map((step, at): Line => [`step ${at + 1}`, step]) ?? [["how", advice.text] as const]),
     ...advice.facts.map((fact): Line => ["evidence", fact]),
   ];
 }

@@ -1,5 +1,5 @@
 /** One cause of a failure in Markdown. */
-import { adviceLines, routeFailureLines, triggerLines } from "../failures/advice-lines.ts";
+import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";
 import { storyLines } from "../failures/failure-text.ts";
 import { type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import type { ToldCause } from "../failures/told-causes.ts";
@@ -14,6 +14,7 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
       ? routeFailureLines(cause, shown.route)
       : ([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)] as const)),
     ...adviceLines(shown),
+    ...scriptLines(lead),
   ];
   return [
     shown.route

@@ -5,7 +5,7 @@ import { variableOf } from "../../failures/curl.ts";
 import type { Story } from "../../failures/story.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { adviceLines, routeFailureLines, triggerLines } from "../failures/advice-lines.ts";
+import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";
 import { storyLines } from "../failures/failure-text.ts";
 import { commandLines, type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import {
@@ -36,7 +36,10 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   const shown = shownFailure(cause);
   const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
   const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
-  const commands = options.hasAllCommands ? commandLines(lead, target) : [mainCommandOf(lead)];
+  const commands = [
+    ...(options.page === undefined ? [] : scriptLines(lead, options.page)),
+    ...(options.hasAllCommands ? commandLines(lead, target) : [mainCommandOf(lead)]),
+  ];
   if (shown.route)
     return [
       `${markOf(cause, colors)} ${colors.bold(partPrefix(cause) + title)}${standingText(cause)}`,

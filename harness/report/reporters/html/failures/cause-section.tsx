@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import type { Story } from "../../../failures/story.ts";
 import type { Report } from "../../../report.ts";
 import { counted } from "../../counted.ts";
-import { triggerLines } from "../../failures/advice-lines.ts";
+import { scriptLines, triggerLines } from "../../failures/advice-lines.ts";
 import { commandLines, type Line, mainCommandOf, shownFailure } from "../../failures/shown-failure.ts";
 import { partPrefix, standingText, type ToldCause } from "../../failures/told-causes.ts";
 import { Counts } from "../counts.tsx";
@@ -28,6 +28,7 @@ type Heading = "h2" | "h3";
 
 const COMMANDS: Readonly<Record<string, string>> = {
   debug: "Debug it in a running service",
+  script: "See it without Idemproof",
   replay: "See it fail again",
   rerun: "See it fail again, from the same seed",
 };
@@ -118,6 +119,11 @@ function Commands({ cause: { lead, target }, Heading }: { cause: ToldCause; Head
   return (
     <>
       {shown(main)}
+      {lead.script && "whyNot" in lead.script ? (
+        <p>{`No script: ${lead.script.whyNot}.`}</p>
+      ) : (
+        scriptLines(lead).map(shown)
+      )}
       {others.length > 0 && (
         <details>
           <summary>Other commands</summary>

@@ -14,7 +14,15 @@ export function Repair({ violation: { advice, permit }, Heading }: RepairProps):
     <div>
       <Heading>{advice === undefined ? "No diagnosis" : `Repair: ${advice.title}`}</Heading>
       {advice?.code && <pre class="code">{advice.code}</pre>}
-      <p>{advice?.text ?? NO_DIAGNOSIS}</p>
+      {advice?.steps ? (
+        <ol>
+          {advice.steps.map((step) => (
+            <li key={step}>{step}</li>
+          ))}
+        </ol>
+      ) : (
+        <p>{advice?.text ?? NO_DIAGNOSIS}</p>
+      )}
       {facts !== undefined && (
         <p>
           <strong>Evidence:</strong> {facts.join(" ")}

@@ -1,0 +1,111 @@
+import { expect, test } from "vitest";
+import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
+import { FAULT, row } from "../../dev/testing/trial-sketch.ts";
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+
+const KEY = { hasKey: true } as const;
+const INSERT = "insert into orders values (?)";
+const RACE = { rows: 2, trial: { kind: "interleaving" } } as const;
+const TWICE = { rows: 2, trial: FAULT, statuses: [500, 201] } as const;
+
+const causesOf = (...routes: RouteSketch[]) => toldCauses(reportOfRoutes(routes));
+const adviceOf = (route: Partial<RouteSketch>, ...statements: StatementSketch[]) =>
+  causesOf({ route: "POST /orders", ...route, statements })[0]?.lead.advice;
+
+/** A middleware that looks the key up, and stores it after the work. */
+function lateKey(table: string, keys = "keys"): RouteSketch {
+  const save = `insert into ${keys} values (?) on conflict (key) do nothing`;
+  const statements = ([0, 1] as const).flatMap((request): StatementSketch[] => [
+    [request, `select * from ${keys}`, { ...KEY, result: "SELECT 0" }],
+    [request, `insert into ${table} values (?)`],
+    [request, save, { ...KEY, result: `INSERT 0 ${1 - request}` }],
+  ]);
+  return { ...RACE, route: `POST /${table}`, table, statements };
+}
+
+const SHARED_KEY: RouteSketch = {
+  route: "POST /cards",
+  trial: { kind: "variation", sent: ["POST /cards #1", "POST /cards #1 as the user of GET /me"] },
+  end: { expects: [["POST /cards #1"]] },
+  statements: [[1, "select * from keys", KEY]],
+};
+
+test("the failures of one middleware are one cause, whose repair names each transaction", () => {
+  const [cause, ...others] = causesOf(SHARED_KEY, lateKey("orders"), { ...lateKey("refunds"), ...TWICE });
+  expect(others).toEqual([]);
+  expect(cause?.operations).toEqual(["POST /orders", "POST /refunds", "POST /cards"]);
+  const text = cause?.lead.advice?.text;
+  expect(text).toMatch(
+    /new transaction around `insert into orders.*roll back.*id of the user.*For POST \/refunds, use/,
+  );
+  expect(text).not.toContain("needs a unique index");
+});
+
+test("two middlewares stay apart", () => {
+  expect(causesOf(lateKey("orders"), lateKey("refunds", "claims"))).toHaveLength(2);
+});
+
+test("a claim that is first in the transaction of its work is not told to move", () => {
+  const statements = ([0, 1] as const).flatMap((request): StatementSketch[] => [
+    [request, "insert into keys values (?)", { ...KEY, transaction: request, result: `INSERT 0 ${1 - request}` }],
+    [request, INSERT, { transaction: request }],
+  ]);
+  expect(adviceOf({ rows: 2 }, ...statements)?.text).toMatch(/^If it changes no row/);
+});
+
+test("a refusal that leaves its claim is told to free it, and not to obey the guard that it obeys", () => {
+  const [name, take] = ["POST /orders #1", "update stock set n = n - 1 where n > 0"];
+  const advice = adviceOf(
+    { rows: 2, statuses: [201, 409], trial: { sent: [name, `${name} with a new key`] }, end: { expects: [[name]] } },
+    [0, INSERT, KEY],
+    [0, take],
+    [1, INSERT, KEY],
+    [1, take, { result: "UPDATE 0" }],
+  );
+  expect(advice?.id).toBe("end-refused-claim");
+});
+
+test("background work that ignores its key gets a repair", () => {
+  const advice = adviceOf({ rows: 2 }, [0, INSERT, { at: 25_000 }], [1, INSERT, { at: 26_000 }]);
+  expect(advice?.title).toBe("store one job for each key before you respond");
+});
+
+test("a job is told to commit its end with its work, unless it does", () => {
+  const [job, end] = [{ worker: "worker" }, "delete from jobs"];
+  const idWith = (transaction: number) =>
+    adviceOf(
+      { ...TWICE, end: { isInJob: true } },
+      [0, INSERT, job],
+      [0, INSERT, job],
+      [0, end, { ...job, transaction }],
+    )?.id;
+  expect([idWith(2), idWith(1)]).toEqual(["commit-job-with-effect", undefined]);
+});
+
+test("a request that goes on after a failed lookup of its key is told to stop", () => {
+  const advice = adviceOf(TWICE, [0, "select * from keys", { ...KEY, hasFailed: true }], [0, INSERT], [1, INSERT]);
+  expect(advice?.id).toBe("stop-after-failed-lookup");
+});
+
+test("a read whose update checks a version is not blamed", () => {
+  const idWith = (update: string) =>
+    adviceOf(RACE, [0, "select * from wallets"], [1, update], [1, INSERT], [0, update], [0, INSERT])?.id;
+  expect(idWith("update wallets set n = ? where id = ?")).toBe("guard-the-write");
+  expect(idWith("update wallets set n = ? where id = ? and version = ?")).toBeUndefined();
+});
+
+test.each([
+  ["POST / at webhook", "refunds"],
+  ["POST /v1/track at crm", "refunds"],
+  ["POST /v1/refunds at bank", "POST /v1/refunds at bank"],
+])("a double refund that also repeats %s is headed by %s", (place, first) => {
+  const once = [row("refunds", { amount: "50" }), { kind: "call", place, cells: { "body/amount": "50" } } as const];
+  const [cause] = causesOf({ route: "POST /refunds", changes: { once, actual: [...once, ...structuredClone(once)] } });
+  expect(cause?.lead.route?.places[0]).toBe(first);
+});
+
+test("a failure with a fault says why it has no script", () => {
+  expect(causesOf({ route: "POST /orders", ...TWICE })[0]?.lead.script).toEqual({
+    whyNot: "this failure needs an injected fault",
+  });
+});

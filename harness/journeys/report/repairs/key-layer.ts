@@ -1,0 +1,118 @@
+/** What a trace shows of the code that handles idempotency keys, and the steps that make that code safe. */
+import { lineText } from "../../../core/source-line.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { isAt, isCall, isLasting, isSameActor, isSql, isWrite } from "../../../report/trace/timeline.ts";
+import { writesOnce } from "../../judge/right-ends.ts";
+import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
+
+/** The statements that look up or store the key. A row of the work that only carries the key is not among them. */
+export function keyStatementsOf(seen: Seen): readonly Statement[] {
+  const records = seen.group.facts.evidence?.keyRecords.map(baseNameOf) ?? [];
+  const isOfWork = (one: Statement): boolean => isSql(one) && isAt(one, seen.route.places);
+  return seen.statements.filter((one) =>
+    tablesOf(one).some((table) => records.includes(baseNameOf(table)) || (one.step.hasKey && !isOfWork(one))),
+  );
+}
+
+/** The writes of the work itself, in SQL. */
+function workOf(seen: Seen): readonly Statement[] {
+  const ofKey = keyStatementsOf(seen);
+  return seen.statements.filter((one) => isWrite(one) && isSql(one) && !ofKey.includes(one));
+}
+
+/** Whether the service has code for keys, but no transaction that harms a table writes the key too. */
+function isKeyApart(seen: Seen): boolean {
+  const ofKey = keyStatementsOf(seen);
+  const work = workOf(seen).filter((one) => seen.effects.includes(one) && one.makers.length > 0);
+  const holdsKey = ({ step }: Statement): boolean =>
+    ofKey.some((one) => isWrite(one) && one.step.transaction === step.transaction);
+  // If SQL is asked for the key too, a row of the work may hold it.
+  const isStored = ofKey.some((one) => isWrite(one) && isSql(one) === ofKey.some(isSql));
+  return isStored && work.length > 0 && !work.some(holdsKey) && !seen.history.trace?.hasSeveralDatabases;
+}
+
+/** Names the transaction of the work by its first write, or says that the work has none yet. */
+export function transactionOf(seen: Seen): string {
+  const work = workOf(seen);
+  const write = work.find((one) => seen.effects.includes(one)) ?? work[0];
+  if (write === undefined) return "the transaction of the work";
+  const [line] = write.step.source ?? [];
+  const named = `${quoted(write)}${line ? ` (${lineText(line)})` : ""}`;
+  const isOwn = ({ step }: Statement): boolean => step.transaction === write.step.transaction;
+  const others = new Set(
+    work.filter((one) => isSameActor(one, write) && !isOwn(one)).flatMap(({ step }) => step.writes),
+  );
+  if (others.size > 0) return `one transaction around ${named} and the writes to ${[...others].join(", ")}`;
+  const hasBegun = seen.statements.some((one) => isOwn(one) && one.step.kind === "begin");
+  return `${hasBegun ? "the transaction of" : "a new transaction around"} ${named}`;
+}
+
+/** The whole protocol, one step in each line. A part of it alone would leave keys stuck, or let a retry run again. */
+export function claimSteps(seen: Seen): string {
+  const ofKey = keyStatementsOf(seen);
+  const insert = ofKey.find((one) => one.step.text.startsWith("insert"));
+  const hasIndex = ofKey.some(({ step }) => /on conflict \(|duplicate|23505/i.test(`${step.text} ${step.result}`));
+  const table = insert?.step.writes[0] ?? "a SQL table";
+  const hasCall = writesOnce(seen.group).some(({ kind }) => kind === "call");
+  const hasProviderKey = seen.deeds.filter(isCall).some(({ step }) => step.key ?? step.undeclaredKey);
+  return [
+    `Insert the key into ${table} as the first statement of ${transactionOf(seen)}, on the same connection.${hasIndex ? "" : " The key needs a unique index."}`,
+    "If the key exists, do no work: read its row, and send the stored response.",
+    "Store the response in that transaction too, and respond after the commit. On any error, roll back and respond with a 5xx: that frees the key.",
+    ofKey.some((one) => !isSql(one)) &&
+      "Redis cannot commit with SQL. Remove its lock, and keep it at most as a cache.",
+    hasCall &&
+      !hasProviderKey &&
+      "A rollback cannot undo a call, so send each call with a provider key that is made from this key.",
+  ]
+    .filter(Boolean)
+    .join("\n");
+}
+
+/** A route that ignores its key cannot fail these checks yet, but would after a repair without them. */
+export function stepsOfNewKey({ group: { name, facts } }: Seen): readonly string[] {
+  if (facts.onceBy[name] === "event") return [];
+  return [
+    "Put the user and the path into that index too. Store a hash of the payload, and respond with 422 if a used key comes with another one.",
+  ];
+}
+
+const ONE_TRANSACTION = "claim the key, do the work, and store the response in one transaction";
+
+/** These repairs each mend one symptom of a key that is stored apart from its work. */
+const PARTIAL = ["atomic-claim", "commit-key-with-effect", "guard-the-write", "fence-stalled-work"];
+
+/** Replaces a partial repair, or the lack of one, if a key that is stored apart from its work has let a duplicate through. */
+export function withWholeClaim(seen: Seen, repair: Repair | undefined): Repair | undefined {
+  const { trial, violation, group } = seen;
+  const isDuplicate = new Set(trial.sent).size === 1 && violation.harm === "twice" && group.name in group.facts.onceBy;
+  const isOverlap = seen.route.disturbance === "race" || seen.route.disturbance === "fault";
+  const isPartial = repair ? PARTIAL.includes(repair.id) : isOverlap;
+  const actors = new Set(seen.effects.filter(isLasting).map(({ makers }) => makers[0]));
+  const save = keyStatementsOf(seen).find(isWrite);
+  if (!isDuplicate || !isPartial || !save || !isKeyApart(seen) || (!repair && actors.size < 2)) return repair;
+  const facts = [`${quoted(save)} runs outside the transaction of the work.`];
+  return {
+    id: "commit-key-with-effect",
+    about: save.step,
+    ...repair,
+    facts: repair?.id === "commit-key-with-effect" ? repair.facts : [...(repair?.facts ?? []), ...facts],
+    title: ONE_TRANSACTION,
+    text: claimSteps(seen),
+    isWholeClaim: true,
+  };
+}
+
+/** Detects a request that does its work although the lookup of its key has failed. */
+export function ignoredKeyError(seen: Seen): Repair | undefined {
+  const lookup = keyStatementsOf(seen).find(({ step }) => step.hasFailed && step.kind === "read");
+  const goesOn = lookup && seen.effects.some((one) => isSameActor(one, lookup) && one.step.at > lookup.step.at);
+  if (!goesOn || seen.violation.harm !== "twice") return undefined;
+  return {
+    id: "stop-after-failed-lookup",
+    about: lookup.step,
+    title: "stop the request if the lookup of its key fails",
+    text: "An error does not mean that the key is new. Respond with 503 and do no work, so that the client retries.",
+    facts: [`${quoted(lookup)} fails, and the request still does its work.`],
+  };
+}

@@ -1,0 +1,29 @@
+/** Suggests fixes for what a refused request leaves behind. */
+import { isAt, isLasting, isWrite, note, rowsOf } from "../../../report/trace/timeline.ts";
+import { quoted, type Repair, type Seen } from "./seen.ts";
+
+/** Detects a request that commits a write, and is then refused by a check of a limit. */
+export function leftByRefusal({ trial, last, route }: Seen): Repair | undefined {
+  const [kept, ...later] = last.filter((one) => isLasting(one) && isAt(one, route.places));
+  const isRefused = trial.end.responses.at(-1)?.reading === "refusal" && new Set(trial.sent).size > 1;
+  if (!isRefused || kept === undefined) return undefined;
+  const check = last.findLast((one) => one.step.at > kept.step.at && isWrite(one) && rowsOf(one.step) === 0);
+  const isClaim = kept.step.hasKey && kept.step.text.startsWith("insert") && later.length === 0;
+  const refusal = check ? `${quoted(check)} then changes no row, and the request is refused` : "The request is refused";
+  return {
+    about: (kept.step.source ? kept : (check ?? kept)).step,
+    facts: [`${quoted(kept)} is committed. ${refusal}, but that write stays.`],
+    notes: [note(kept.step, () => "the refusal does not take this back")],
+    ...(isClaim
+      ? {
+          id: "end-refused-claim",
+          title: "free the key of a refused request, or store its refusal",
+          text: `Before you send the refusal, delete the unfinished row in ${kept.step.writes[0]}, or complete it with that refusal. Otherwise a retry finds the key in progress.`,
+        }
+      : {
+          id: "commit-writes-together",
+          title: "let a refusal roll back the earlier writes",
+          text: "Make this write and the check in one transaction, and roll that back when the check refuses the request.",
+        }),
+  };
+}

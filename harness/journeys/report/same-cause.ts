@@ -1,0 +1,110 @@
+/** Decides whether one change repairs two failed trials. */
+import { lineText, type Source } from "../../core/source-line.ts";
+import { isRaceForLimit } from "../../model/run/trial-plan.ts";
+import type { ReportedViolation } from "../../report/report.ts";
+import { followsFromRace } from "../../report/same-race.ts";
+import { keyStatementsOf } from "./repairs/key-layer.ts";
+import type { Repair, Seen } from "./repairs/seen.ts";
+
+export interface Listed extends Seen {
+  readonly reported: ReportedViolation;
+  readonly repair: Repair | undefined;
+}
+
+/** The repairs that one transaction for the key and the work makes unnecessary. */
+const COVERED = [
+  "atomic-claim",
+  "atomic-takeover",
+  "commit-key-with-effect",
+  "do-not-replay-failures",
+  "expire-claims",
+  "release-own-claim",
+  "stop-after-failed-lookup",
+];
+
+/** The repairs that change what a key's row holds. They become further steps of a repair that rewrites that code. */
+export function isFurtherStep({ id }: Repair): boolean {
+  return /^(compare-payloads|scope-by-|match-the-whole-key)/.test(id);
+}
+
+/** Whether `lead` rewrites the code for keys, and `other` fails in that code. */
+function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
+  const { repair } = other;
+  if (!lead.repair?.isWholeClaim || repair === undefined) return false;
+  if (!repair.isWholeClaim && !COVERED.includes(repair.id) && !isFurtherStep(repair)) return false;
+  const [ours, theirs] = [lead, other].map((one) =>
+    keyStatementsOf(one).map(({ step }) => innermost(step.source) ?? step.text),
+  );
+  return ours?.some((one) => theirs?.includes(one)) ?? false;
+}
+
+/** Whether `one` is a race that the repair of the simpler race `other` ends too. */
+export function followsFrom(one: Listed, other: Listed): boolean {
+  // A claim stops only requests with the same key.
+  if (other.repair?.isWholeClaim || !followsFromRace(one.route, other.route)) return false;
+  return !blameOtherTables(one, other);
+}
+
+function blameOtherTables(one: Listed, other: Listed): boolean {
+  const [ours = [], theirs = []] = [one, other].map(({ repair }) =>
+    repair?.about?.type === "statement" ? [...repair.about.reads, ...repair.about.writes] : [],
+  );
+  return ours.length > 0 && theirs.length > 0 && !ours.some((table) => theirs.includes(table));
+}
+
+/**
+ * Whether two failures share a root cause: they blame the same source line, or similar trials harm the same table and
+ * suggest no different fixes.
+ */
+export function haveOneCause(lead: Listed, other: Listed): boolean {
+  const [ours, theirs] = [lead.route, other.route];
+  const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
+  if (isInSameKeyLayer(lead, other)) return true;
+  if (lead.repair?.isWholeClaim && new Set(other.trial.sent).size > 1) return false;
+  // Keep these two defects apart: an idempotency key with too wide a scope, and a payload that is not compared.
+  if (lead.keyUse && other.keyUse && (lead.keyUse.by === "payload") !== (other.keyUse.by === "payload")) return false;
+  if (haveOneLine(lead, other)) return true;
+  if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
+  if (blameOtherTables(lead, other) && otherRepair?.id === "guard-the-write") return false;
+  const [place = ""] = theirs.places;
+  // Do not merge an exceeded limit, an expired lease, or a lost idempotency key into an unrelated plain race,
+  // which would hide it.
+  const isAlike = occasionOf(lead) === occasionOf(other);
+  if (!isAlike && !(occasionOf(other) === "limit" && ours.places.includes(place))) return false;
+  if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
+    return (
+      theirs.places.some((one) => ours.places.includes(one)) ||
+      (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
+    );
+  const [ourLine, theirLine] = [lead, other].map(({ reported }) => innermost(reported.route?.source));
+  const hasOtherLine = ourLine !== undefined && theirLine !== undefined && ourLine !== theirLine;
+  const hasOtherStatement = hasOtherLine || repair?.facts.join() !== otherRepair?.facts.join();
+  return (
+    ours.places[0] === place &&
+    lead.wrong[0]?.column === other.wrong[0]?.column &&
+    place !== "response" &&
+    lead.violation.harm === other.violation.harm &&
+    !hasOtherStatement
+  );
+}
+
+/** Whether both failures suggest the same fix at the same source line. */
+function haveOneLine({ repair: ours }: Listed, { repair: theirs }: Listed): boolean {
+  if (ours === undefined || theirs === undefined || ours.id !== theirs.id) return false;
+  return (["about", "sharedStep"] as const).some((step) => {
+    // Without lines, the text of a statement with the key identifies a middleware.
+    const [line, otherLine] = [ours[step], theirs[step]].map(
+      (one) => innermost(one?.source) ?? (one?.type === "statement" && one.hasKey ? one.text : undefined),
+    );
+    return line !== undefined && line === otherLine;
+  });
+}
+
+function innermost([line]: Source = []): string | undefined {
+  return line && lineText(line);
+}
+
+function occasionOf({ trial: { plan, end } }: Listed): "limit" | "lease" | "final-repeat" | "plain" {
+  if (plan && isRaceForLimit(plan)) return "limit";
+  return end.hasExpired ? "lease" : end.beforeRepeat ? "final-repeat" : "plain";
+}

@@ -1,0 +1,126 @@
+/**
+ * Stores with each confirmed trial the requests that lead to it, so that the report can write a script.
+ * That must happen during the run: the history hides tokens, so it cannot show which response gave them.
+ */
+
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { RouteTrial } from "../../model/run/route-group.ts";
+import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { withHashesAt } from "../../model/target/personal-data.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { FixedRequest } from "../play/play.ts";
+import { holds } from "../play/state/checkpoint.ts";
+import type { JourneyRequest } from "../record/journey-requests.ts";
+import { sequenceOf } from "../record/record-test.ts";
+import { ScriptValues } from "../record/script/script-values.ts";
+import type { JourneyRoute } from "./journey-route.ts";
+
+/** These keep a script short, and its load small. */
+const LIMITS = { setup: 80, reads: 3, atOnce: 4 };
+/** The history shows a large body as its size, and binary data with replacement characters. */
+const UPLOAD = /^\(\d+ bytes\)$|\ufffd/;
+
+export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]): readonly ConfirmedTrial[] {
+  const { trialPlans } = route.run.plays.tools.stage.state;
+  return trials.map((trial) => {
+    const isWanted = trial.end.isSecondPlay && !trial.fault && trial.kind !== "clean";
+    const plan = isWanted ? trialPlans.get(trial.reference) : undefined;
+    return plan ? { ...trial, script: scriptOf(route, plan) } : trial;
+  });
+}
+
+function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript {
+  const { requests: known, tools } = route.run.plays;
+  const { secrets, target } = tools.stage;
+  const all = sequenceOf(route.request, route.all);
+  const steps = plan.steps.map((step) => ("members" in step ? step.members.slice(0, LIMITS.atOnce) : [step.member]));
+  const members = [...new Set(steps.flat())];
+  const sent = members.flatMap((name) => known.get(name) ?? []);
+  const [earlier, series] = [requestsBefore(route, plan, all), seriesBefore(plan, sent[0], known)];
+  if (series === undefined || sent.length < members.length)
+    return { whyNot: "a script cannot create the objects that this failure needs" };
+  const [start, end] = [(all[0] ?? route.request).before, (all.at(-1) ?? route.request).after];
+  const isSecret = (value: string): boolean => redacted(value, secrets) !== value;
+  const values = new ScriptValues({
+    isSecret,
+    isNew: (value) => !holds(start, value) && holds(end, value),
+    signingKeys: [...Object.values(target.file.start?.env ?? {}).map(String), ...secrets],
+  });
+  const linked = earlier.map((one) => ({ one, request: values.ofSetup(one) }));
+  const [repeats, requests] = [series.map((one) => values.of(one)), sent.map((one) => values.of(one))];
+  const readers = readsOf(route, all)
+    .filter((one) => values.canSend(one))
+    .slice(0, LIMITS.reads);
+  const reads = readers.map((one) => values.of(one));
+  const needed = linked.filter(
+    ({ one, request }) => one.changes.length > 0 || Object.keys(request.saves ?? {}).length > 0,
+  );
+  const setup = [...needed.map(({ request }) => request), ...repeats];
+  if (setup.length > LIMITS.setup) return { whyNot: `this failure needs more than ${LIMITS.setup} earlier requests` };
+  if ([...needed.map(({ one }) => one), ...sent].some(({ request }) => UPLOAD.test(request.body)))
+    return { whyNot: "this failure needs an upload" };
+  if (
+    needed.some(({ one, request }) => one.isSigned && !request.hmac) ||
+    (route.request.isSigned && !requests.some(({ hmac }) => hmac))
+  )
+    return { whyNot: "a script can sign a webhook only with a plain HMAC, whose secret is in start.env" };
+  const texts = [...setup, ...requests, ...reads].flatMap((one) => [
+    one.path,
+    one.body ?? "",
+    ...Object.values(one.headers),
+  ]);
+  if (texts.some((text) => isSecret(text.replace(/\{\{\w*\}\}/g, ""))))
+    return { whyNot: "a request has a secret that a script cannot take from a variable" };
+  // If the trial reuses an earlier request or its key, the script must compare with that request, so it is no setup.
+  const isReused = ({ name, key }: FixedRequest) => sent.some((one) => one.name === name || (key && one.key === key));
+  const from = needed.findIndex(({ one }) => isReused(one));
+  const reused = from < 0 || repeats.length > 0 ? [] : needed.slice(from);
+  const order = [...new Set([...reused.map(({ one }) => one.name), ...members])];
+  const first = reused[0]?.one ?? sent[0];
+  const { secrets: variables, keys, names } = values;
+  return {
+    secrets: variables,
+    keys,
+    names,
+    setup: setup.slice(0, setup.length - reused.length),
+    requests: order.flatMap((name, at) => reused[at]?.request ?? requests[members.indexOf(name)] ?? []),
+    steps: [...reused.map((_, at) => [at]), ...steps.map((step) => step.map((name) => order.indexOf(name)))],
+    reads,
+    members: order,
+    firstBody: redacted(withHashesAt(first?.response.body.text ?? "", target.file.redact ?? []), secrets),
+    readTables: readers.map((one) => one.reads),
+    distinctFields: distinctFieldsOf([first, sent.at(-1)]).filter((field) => !isSecret(field)),
+  };
+}
+
+function requestsBefore({ request }: JourneyRoute, { start }: TrialPlan, all: readonly JourneyRequest[]) {
+  const after = start && "after" in start ? start.after : undefined;
+  const at = all.findIndex(({ name }) => name === (after ?? request.name));
+  return all.slice(0, after === undefined ? at : at + 1).filter(({ response }) => response.status < 400);
+}
+
+/** The requests that use up a limit. Each has the name of `next` with another number. Undefined if one is not known. */
+function seriesBefore({ start }: TrialPlan, next: FixedRequest | undefined, known: ReadonlyMap<string, FixedRequest>) {
+  if (start === undefined || "after" in start) return [];
+  if (start.objects !== undefined || next === undefined) return undefined;
+  const nameOf = (number: number): string =>
+    next.name.replace(new RegExp(`(?<= )${start.repeats + 1}$`), String(number)).replace(/new key 1$/, "a new key");
+  const series = Array.from({ length: start.repeats }, (_, at) => known.get(nameOf(at + 1)) ?? []).flat();
+  return series.length === start.repeats ? series : undefined;
+}
+
+/** The recorded reads that may show what the route writes. Statements of SQLite are not observed, so its reads name no table. */
+function readsOf({ request }: JourneyRoute, all: readonly JourneyRequest[]): readonly JourneyRequest[] {
+  const isWritten = (table: string): boolean => request.changes.some(({ place }) => place.endsWith(table));
+  const reads = all.filter(
+    (one) => one.request.method === "GET" && one.response.status === 200 && /^\s*[[{]/.test(one.response.body.text),
+  );
+  const relevant = reads.filter((one) => one.reads.some(isWritten) || (one.reads.length === 0 && request.way === ""));
+  return [...new Map(relevant.map((one) => [one.request.path, one])).values()];
+}
+
+function distinctFieldsOf(pair: readonly (FixedRequest | undefined)[]): readonly string[] {
+  const [first, last] = pair.map((one) => responseFields(one?.response.body.text ?? ""));
+  return [...(first ?? [])].flatMap(([field, value]) => (last?.get(field) === value ? [] : field));
+}

@@ -1,0 +1,23 @@
+/** The script that reproduces a failure without Idemproof, as a report holds it. */
+import { z } from "zod";
+
+export const reportedScript = z.union([
+  z.strictObject({
+    text: z.string().describe("The source of the script. The report's folder has it as a file"),
+    secrets: z.array(z.string()).describe("The environment variables that it needs"),
+    urls: z.int().describe("How many replicas it needs"),
+  }),
+  z.strictObject({ whyNot: z.string().describe("Why the failure has no script") }),
+]);
+
+export type ReportedScript = z.output<typeof reportedScript>;
+
+export const NEEDS_FAULT = { whyNot: "this failure needs an injected fault" };
+export const NEEDS_DELAY = { whyNot: "this failure needs an injected delay" };
+
+/** The start of every script. A run removes only files that have it. */
+export const SCRIPT_MARK = "// Reproduces a failure that Idemproof found.";
+
+export function scriptNameOf(violationId: string): string {
+  return `reproduce-${violationId.replace("ends-as-clean-sequence.", "").replace(/\W+/g, "-")}.mjs`;
+}

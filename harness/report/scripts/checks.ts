@@ -1,0 +1,82 @@
+/** The ways in which a script sees harm. A script gets the text of those that it needs, so they may use only their arguments. */
+import type { Check, Reply, Round } from "./runtime.ts";
+
+export const severalResults: Check = ({ replies }, { fields }) => {
+  const successes = replies.filter(({ ok }) => ok);
+  for (const field of fields)
+    for (const { request } of successes) {
+      const values = new Set(successes.flatMap((one) => (one.request === request && one.fields.get(field)) || []));
+      if (values.size > 1) return `one request got several results: ${field} is ${[...values].join(" and ")}`;
+    }
+  return successes.some((one) => fields.some((field) => one.fields.has(field))) ? false : undefined;
+};
+
+export const foreignResult: Check = ({ replies }, { fields }) => {
+  const [first, other] = [replies[0], replies.findLast(({ request }) => request !== 0)];
+  if (!first?.ok || !other || other.status >= 500) return undefined;
+  const isReplay = other.ok && fields.every((field) => first.fields.get(field) === other.fields.get(field));
+  return isReplay && `a different request got ${other.status} with the result of the first one`;
+};
+
+export const changedRetry: Check = ({ replies }) => {
+  const retry = replies.at(-1);
+  const first = replies.find(({ request }) => request === retry?.request);
+  if (!first || !retry) return undefined;
+  const words = ({ ok, status, text }: Reply) => ok || `${status} ${text.replace(/[\w-]*\d[\w-]*/g, "")}`;
+  return (
+    words(first) !== words(retry) && `a request got ${first.status}, and its retry another result (${retry.status})`
+  );
+};
+
+export const wrongStatus: Check = ({ replies }, { wrong }) =>
+  replies.some(({ step, status }) => step === wrong?.step && status === wrong.status) &&
+  `a request got ${wrong?.status}, as in the report`;
+
+export const twoWinners: Check = async ({ replies }, _plan, play) => {
+  const winners = replies.filter(({ ok }) => ok).map(({ request }) => [request]);
+  if (winners.length < 2) return false;
+  for (const order of [winners, winners.toReversed()]) {
+    const inTurn = (await play(order)).replies;
+    if (inTurn.every(({ ok, status }) => ok || status === 429)) return false;
+  }
+  return `${winners.length} requests succeeded at once, although the service refuses one when they come in turn`;
+};
+
+export const listedTwice: Check = ({ after: [list], values }) => {
+  const own = [...(list?.fields ?? [])].filter(([, value]) => value.includes(values.get("marker") ?? ""));
+  const { size } = new Set(own.flatMap(([field]) => /^.*?\/\d+(?=\/)/.exec(field) ?? []));
+  return size === 0 ? undefined : size > 1 && `the list has ${size} objects for one key`;
+};
+
+export const otherRead: Check = async (round, plan, play, memory) => {
+  // How a round has changed each number and each count of items, and which states it has left.
+  const changesOf = ({ before, after }: Round) => {
+    const [sums, states] = [new Map<string, number>(), new Map<string, string>()];
+    for (const [at, { fields }] of [...before, ...after].entries())
+      for (const [field, value] of fields) {
+        const name = `${field.replace(/\/\d+\b/g, "/*")} of GET ${plan.reads[at % after.length]?.path}`;
+        const add = (key: string, by: number) => sums.set(key, (sums.get(key) ?? 0) + (at < before.length ? -by : by));
+        const isNoise = /^[^/]|(\b|_)(id|at|ms)$|Id$|At$|time|date|version|attempt/.test(field);
+        if (!isNoise && Math.abs(Number(value)) < 1e9) add(name, Number(value));
+        if (/^\/(.*\/)?\d+\b/.test(field)) add(`the count of ${name}`, 1);
+        else if (/stat(us|e)$/i.test(field) && at >= before.length) states.set(name, `is ${value}`);
+      }
+    for (const [name, sum] of sums) states.set(name, `changed by ${Number(sum.toFixed(6))}`);
+    return states;
+  };
+  if (!round.after.every(({ ok }) => ok) || round.replies.some(({ status }) => status >= 500)) return undefined;
+  // The accepted requests must end as they do in turn. Only values on which two such control runs agree count.
+  const all = round.replies.flatMap(({ ok, request }) => (ok ? request : []));
+  const accepted = all.filter((one, at) => !plan.once.includes(one) || all.indexOf(one) === at);
+  const orders = plan.steps.length > 1 || new Set(all).size < 2 ? [accepted] : [accepted, accepted.toReversed()];
+  const [actual, results] = [changesOf(round), [] as (string | false | undefined)[]];
+  for (const order of orders) {
+    const [earlier, control] = [memory.get(`${order}`), changesOf(await play(order.map((one) => [one])))];
+    memory.set(`${order}`, control);
+    const steady = [...control].filter(([name, value]) => earlier?.get(name) === value);
+    const [name, expected] = steady.find(([one, value]) => actual.has(one) && actual.get(one) !== value) ?? [];
+    const showsWork = steady.some(([, value]) => /^changed by (?!0$)/.test(value));
+    results.push(name ? `${name} ${actual.get(name)}. In a control run it ${expected}` : showsWork ? false : undefined);
+  }
+  return results.includes(false) ? false : results.includes(undefined) ? undefined : results[0];
+};

@@ -1,0 +1,131 @@
+/** Makes the script for a failure of an operation, as at `--url`, from the requests that its history holds. */
+import { grouped } from "../../core/grouped.ts";
+import type { RecordedResponse } from "../../judge/evidence/responses/responses.ts";
+import { idsIn } from "../../judge/evidence/responses/result-ids.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import { responseFields } from "../../model/run/script-plan.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import type { ReportedViolation } from "../report.ts";
+import { NEEDS_DELAY, NEEDS_FAULT, type ReportedScript } from "../reported-script.ts";
+import { foreignResult, listedTwice, severalResults, wrongStatus } from "./checks.ts";
+import { operationRequests } from "./operation-requests.ts";
+import type { Check, ScriptPlan } from "./runtime.ts";
+import { scriptOf } from "./script-text.ts";
+
+/** The service may belong to a provider, so a script sends few requests, and sends them slowly. */
+const BOUNDS = { atOnce: 4, steps: 5, writes: 20, pauseMs: 500 };
+/** A longer gap between two requests is a part of the scenario, such as the wait for a key to expire. */
+const GAP_MICROS_MAX = 10_000_000;
+
+const OF_STATUS: readonly (ViolationKind | undefined)[] = [
+  "refused-after-success",
+  "valid-request-refused",
+  "new-key-refused",
+  "not-refused",
+  "other-status",
+  "unpromised-response",
+  "conflict-for-mismatch",
+  "conflict-without-duplicate",
+  "server-error",
+];
+
+type Steps = readonly (readonly Recorded[])[];
+
+/** Takes the first of a cause's violations that plain requests can show. */
+export function operationScript(
+  violations: readonly ReportedViolation[],
+  histories: ReadonlyMap<string, History>,
+): ReportedScript | undefined {
+  let fallback: ReportedScript | undefined;
+  for (const violation of violations.filter(({ harm }) => harm === violations[0]?.harm)) {
+    const history = histories.get(violation.scenario);
+    const script = history && scriptFor(violation, history);
+    if (script && "text" in script) return script;
+    fallback ??= script;
+  }
+  return fallback;
+}
+
+function scriptFor(violation: ReportedViolation, history: History): ReportedScript {
+  if (isUnderLoad(history.scenario)) return { whyNot: "only `run` writes one, and this failure came under load" };
+  if (history.faults.length > 0) return NEEDS_FAULT;
+  if (violation.order) return NEEDS_DELAY;
+  if (history.run.isRelated) return { whyNot: "a script cannot repeat the setup of this request" };
+  const named = history.attempts.filter(({ attempt }) => violation.attempts.includes(attempt.id));
+  const keys = new Set(named.flatMap(({ attempt }) => attempt.key ?? []));
+  const until = violation.harm === "twice" ? Infinity : Math.max(...named.map(({ invokedAt }) => invokedAt));
+  const own = history.attempts.filter(
+    (one) => named.includes(one) || (keys.has(one.attempt.key ?? "") && one.invokedAt <= until),
+  );
+  if (own.some(({ outcome }) => outcome.kind !== "responded")) return { whyNot: "this failure needs a lost response" };
+  const steps = stepsOf(own, named);
+  const sent = steps.flat();
+  if (sent.some((one, at) => one.invokedAt - (sent[at - 1]?.completedAt ?? Infinity) > GAP_MICROS_MAX))
+    return { whyNot: "this failure needs time to pass" };
+  if (sent.length === 0 || named.some((one) => violation.harm !== "twice" && !isCovered(one, steps)))
+    return { whyNot: "this failure needs more requests than a script sends" };
+  const requests = operationRequests(steps, history.run, violation.harm === "twice");
+  if ("whyNot" in requests) return requests;
+  const { checks, ...compared } = checksOf(violation, steps, own as RecordedResponse[]);
+  const rounds = sent.length > steps.length ? Math.floor(BOUNDS.writes / sent.length) : 1;
+  const plan = {
+    ...requests,
+    ...compared,
+    rounds,
+    requestsMax: rounds * (sent.length + 2 * requests.reads.length),
+    pauseMs: BOUNDS.pauseMs,
+    urls: violation.advice?.id === "share-keys" ? 2 : 1,
+    once: [],
+    query: [`Check the result of each round. Expected: ${violation.expected}. Idemproof found: ${violation.actual}.`],
+  };
+  return scriptOf(violation.message, plan, [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])]);
+}
+
+function isCovered({ invokedAt }: Recorded, steps: Steps): boolean {
+  return steps.flat().some(({ completedAt }) => completedAt > invokedAt);
+}
+
+/** Puts overlapping requests into one step, and prefers those that the violation names. */
+function stepsOf(attempts: readonly Recorded[], named: readonly Recorded[]): Steps {
+  const steps: Recorded[][] = [];
+  for (const one of attempts) {
+    if (steps.at(-1)?.some(({ completedAt }) => completedAt > one.invokedAt)) steps.at(-1)?.push(one);
+    else steps.push([one]);
+  }
+  const byRelevance = (one: Recorded, other: Recorded) => Number(named.includes(other)) - Number(named.includes(one));
+  return steps
+    .filter((step, at) => at < 2 || step.some((one) => named.includes(one)))
+    .slice(0, BOUNDS.steps)
+    .map((step) => step.sort(byRelevance).slice(0, BOUNDS.atOnce));
+}
+
+function checksOf(
+  { kind, harm, attempts, message }: ReportedViolation,
+  steps: Steps,
+  responses: readonly RecordedResponse[],
+): Pick<ScriptPlan, "fields" | "wrong"> & { readonly checks: readonly Check[] } {
+  const successes = responses.filter(({ outcome }) => outcome.status < 400);
+  const last = responses.find(({ attempt }) => attempt.id === attempts.at(-1));
+  const step = steps.findIndex((some) => some.some((one) => one === last));
+  // A correct service accepts one request of a burst too, so a success there shows nothing.
+  if (last && step >= 0 && OF_STATUS.includes(kind) && (steps[step]?.length === 1 || !successes.includes(last)))
+    return { fields: [], wrong: { step, status: last.outcome.status }, checks: [wrongStatus] };
+  const ids = [...new Set(successes.flatMap((one) => [...idsIn(one).keys()]))];
+  const bodyOf = ({ outcome }: RecordedResponse) => responseFields(outcome.body.text);
+  const varies = (field: string, some: readonly RecordedResponse[]): boolean =>
+    new Set(some.flatMap((one) => bodyOf(one).get(field) ?? [])).size > 1;
+  const byRequest = [...grouped(successes, ({ attempt }) => JSON.stringify(attempt.request)).values()];
+  if (harm !== "twice" && byRequest.length === 2 && steps[0]?.length === 1) {
+    const shared = ids.filter((field) => !varies(field, successes));
+    const isForeign = kind === "foreign-response" || kind === "missing-effect";
+    if (isForeign && shared.length > 0) return { fields: shared, checks: [foreignResult] };
+  }
+  const inMessage = successes
+    .slice(0, 1)
+    .flatMap((one) => [...bodyOf(one).keys()].filter((at) => message.includes(at)));
+  const differing = [...inMessage, ...ids].filter((field) => byRequest.some((same) => varies(field, same)));
+  // Other fields may differ in the replays of a correct service too.
+  const fields = [differing.find((field) => field.endsWith("/id")) ?? differing[0] ?? []].flat();
+  return { fields, checks: fields.length > 0 ? [severalResults] : [] };
+}

@@ -1,0 +1,57 @@
+/** Writes a script that needs only Node.js. All recorded text goes into one JSON value, and never into code or comments. */
+import { responseFields } from "../../model/run/script-plan.ts";
+import { type ReportedScript, SCRIPT_MARK } from "../reported-script.ts";
+import { type Check, player, reproduce, type ScriptPlan } from "./runtime.ts";
+
+const HEADER = `${SCRIPT_MARK} It needs only Node.js 20.
+// Run it with the URL of a test service, or one URL for each replica. Its requests really take effect.
+// Exit codes: 1 the harm shows, 0 it does not, 2 the script could not run, 3 only the store can show it.`;
+
+const SIGN = `import { createHmac } from "node:crypto";
+const sign = ({ hash, encoding }, text) => createHmac(hash, process.env.SIGNING_SECRET).update(text).digest(encoding);`;
+
+const mainOf = (isSigned: boolean): string => String.raw`const urls = process.argv.slice(2);
+const hidden = (line) => plan.secrets.reduce((text, name) => text.replaceAll(process.env[name] || name, name), line);
+const say = (line) => console.log(hidden(line).replace(/\p{C}/gu, " "));
+try {
+  const unset = plan.secrets.filter((name) => !process.env[name]);
+  if (unset.length > 0) throw new Error("set the environment variables " + unset.join(", "));
+  if (urls.length < plan.urls || !urls.every((url) => /^https?:\/\/[^/]/.test(url)))
+    throw new Error("expected " + plan.urls + " or more URLs as arguments, such as http://127.0.0.1:3000");
+  say("Looking for: " + plan.failure + ". At most " + plan.requestsMax + " requests.");
+  const { code, lines } = await reproduce(plan, player(plan, urls, responseFields${isSigned ? ", sign" : ""}), checks, say);
+  lines.forEach(say);
+  process.exitCode = code;
+} catch (error) {
+  say("ERROR: " + error.message + (error.cause ? " (" + error.cause.message + ")" : ""));
+  ["The script needs a running service with the secrets and seed data of its test.", ...plan.query].forEach(say);
+  process.exitCode = 2;
+}`;
+
+export function scriptOf(failure: string, plan: ScriptPlan, checks: readonly Check[]): ReportedScript {
+  const isSigned = [...plan.setup, ...plan.requests].some(({ hmac }) => hmac);
+  const parts = [
+    HEADER,
+    `const plan = {\n${Object.entries({ failure, ...plan })
+      .map(entryText)
+      .join("\n")}\n};`,
+    `const checks = [${checks.join(", ")}];`,
+    ...(isSigned ? [SIGN] : []),
+    mainOf(isSigned),
+    reproduce,
+    player,
+    responseFields,
+  ];
+  return { text: `${parts.join("\n\n")}\n`, secrets: [...plan.secrets], urls: plan.urls };
+}
+
+/** Gives each request a line of its own. */
+function entryText([name, value]: [string, unknown]): string {
+  if (!Array.isArray(value) || !value[0]?.method) return `  ${name}: ${json(value)},`;
+  return `  ${name}: [\n${value.map((one) => `    ${json(one)},\n`).join("")}  ],`;
+}
+
+/** Writes only ASCII, so that no hidden character can disguise the code for a reader. */
+function json(value: unknown): string {
+  return JSON.stringify(value).replace(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
