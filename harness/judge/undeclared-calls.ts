@@ -13,7 +13,7 @@ export function undeclaredCallReasons({ scenarios }: RunHistory): readonly strin
 export function unlessUnmodelled({ outbound }: History, verdict: Verdict): Verdict {
   const call = verdict.result === "fail" ? outbound?.calls.find(({ parameter }) => parameter !== undefined) : undefined;
   if (call === undefined) return verdict;
-  const reason = `the mock refused the parameter ${call.parameter}, which may have caused what looks like a violation`;
+  const reason = `the mock ${call.result === "undeclared" ? "refused" : "does not know"} the parameter ${call.parameter}, which may have caused what looks like a violation`;
   return { result: "inconclusive", reason };
 }
 

@@ -14,6 +14,8 @@ export interface Executed {
   readonly undoes?: string;
   /** It was refused, and its key stays used all the same. */
   readonly keepsKey?: boolean;
+  /** The unknown parameters because of which a lookup has hidden an object. */
+  readonly parameter?: string;
 }
 
 /** The first use of a key. Null: it is in flight. Undefined: there was none. */

@@ -123,7 +123,9 @@ export class StandIn {
       const recorded = this.#executed?.recording(restored, call, callRow(request, fields, keyPlace)) ?? handler;
       const execute = () => {
         if (handler.noun !== null) return this.#write(call, recorded, payload);
-        return this.#read(call, () => (usesKey ? this.#update(call, recorded, payload) : this.#replyOf(recorded)));
+        return this.#read(call, () =>
+          usesKey ? this.#update(call, recorded, payload) : this.#replyOf(call, recorded),
+        );
       };
       const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
       const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
@@ -200,8 +202,10 @@ export class StandIn {
     return ({ go: reaction, fail: error, close: "close" } as const)[await this.#faults.pass(call, "after")];
   }
 
-  async #replyOf(handler: Handler): Promise<Reply> {
-    return (await this.#execute(handler)).reply;
+  async #replyOf(call: SeenCall, handler: Handler): Promise<Reply> {
+    const { reply, parameter } = await this.#execute(handler);
+    if (parameter !== undefined) call.made = { parameter };
+    return reply;
   }
 
   /** A preset has an error that its clients do not retry. For any other API, each retry must fail too. */

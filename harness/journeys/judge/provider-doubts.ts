@@ -32,8 +32,16 @@ export function providerQuestions({ trials }: RouteGroup): readonly Question[] {
 
 function ofResponse({ words, end: { unknownCall } }: RouteTrial): readonly Question[] {
   if (unknownCall === undefined) return [];
-  const message = `after ${words}, the service calls ${unknownCall.site}. What does the provider respond?`;
-  const choices = [{ when: "if it responds like this (or else correct the body)", line: unknownCall.line }];
+  const { site, line, parameter } = unknownCall;
+  const message = parameter
+    ? `after ${words}, the mock of ${site} hid an object because of ${parameter}. Does the provider select objects by that?`
+    : `after ${words}, the service calls ${site}. What does the provider respond?`;
+  const choices = parameter
+    ? [
+        { when: "if not, as for a page or a time", line },
+        { when: "if it does", line: line.replace(/\[.*\]/, "[]") },
+      ]
+    : [{ when: "if it responds like this (or else correct the body)", line }];
   return [{ name: unknownCall.site, isAboutProvider: true, harms: ["twice", "lost"], message, choices }];
 }
 

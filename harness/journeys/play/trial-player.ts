@@ -57,17 +57,26 @@ export class TrialPlayer {
    * The service then uses 429 to reject duplicates, and not as a rate limit.
    */
   #refusesWith429 = false;
+  #lastPlay: Play | undefined;
 
   constructor(route: PlayedRoute) {
     this.route = route;
+  }
+
+  /** Whether the service refused a request of the most recent run with 429. */
+  get wasRateLimited(): boolean {
+    return this.#lastPlay?.hasMetRateLimit ?? false;
   }
 
   /** Runs a trial once. Resolves to null if it missed a breakpoint or cannot be judged. */
   async play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const { plays } = this.route;
     const played = await this.#play(plan, isSecond, options);
-    const [guess] = played?.play.guesses ?? [];
+    const guesses = played?.play.guesses ?? [];
+    const guess = guesses.find(({ parameter }) => parameter === undefined) ?? guesses[0];
     if (played === null || guess === undefined) return played;
+    // An object that a lookup has hidden matters only if the trial then goes wrong.
+    if (guess.parameter !== undefined && !isWrong(await this.reviewInFull(played))) return played;
     const play = async (other: TrialPlan) => {
       const one = await this.#play(other, false);
       return one && { play: one.play, isRight: async () => !isWrong(await this.reviewInFull(one)) };
@@ -76,6 +85,7 @@ export class TrialPlayer {
     const shown = (text: string): string => redacted(text, plays.tools.stage.secrets);
     played.play.end.unknownCall = {
       site: shown(siteOf(guess)),
+      ...(guess.parameter !== undefined && { parameter: shown(guess.parameter) }),
       line: shown(plays.target.noise.guesses.lineFor(guess)).replaceAll("[redacted]", "*"),
     };
     return { ...played, review: this.review(played.play) };
@@ -85,6 +95,7 @@ export class TrialPlayer {
     const { name, plays, facts, findings } = this.route;
     const paused = callsAfterPauses(plan, (await plays.of([name])).points);
     const play = await plays.begin(plan, options);
+    this.#lastPlay = play;
     if (paused.length > 0) play.end.callsAfterPause = paused;
     const trial = this.named(plan);
     play.end.identity = trial.identity;
@@ -93,6 +104,8 @@ export class TrialPlayer {
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
     const isReached = await (isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0));
     this.missedPlay = isReached ? undefined : play;
+    // A rate limit may refuse the request before its breakpoint. A restart resets one that counts in memory.
+    if (!isReached && play.hasMetRateLimit && !options.restarts) return this.#play(plan, isSecond, { restarts: true });
     if (!isReached) return null;
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({

@@ -263,7 +263,8 @@ export function keyLines(dependency: string): { readonly honoured: string; reado
 
 /** The line that lets an undeclared call through. */
 export function routeLine({ dependency, route, parameter }: Route & Pick<OutboundCall, "parameter">): string {
-  if (parameter !== undefined) return dependencyLine(dependency, `ignoredParameters: [${JSON.stringify(parameter)}]`);
+  if (parameter !== undefined)
+    return dependencyLine(dependency, `ignoredParameters: ${JSON.stringify(parameter.split(", "))}`);
   return responseLine({ dependency, route }, { status: 200, headers: {}, body: {} });
 }
 
@@ -273,7 +274,9 @@ export function responseLine({ dependency, route }: Route, response: FixedRespon
   return `${/[^\w ./*-]/.test(key) ? JSON.stringify(key) : key}: ${flowOf(withoutDefaults(response))}`;
 }
 
-export function unmodelledText(call: Route, parameter: string): string {
+export function unmodelledText(call: Route & { readonly result?: string }, parameter: string): string {
+  if (call.result !== undefined && call.result !== "undeclared")
+    return `the mock took ${parameter} in ${siteOf(call)} for a filter, and hid an object. If that is right, set \`ignoredParameters: []\``;
   return `Idemproof does not model the parameter ${parameter} of ${siteOf(call)}, so the mock refused the call. The service is not to blame for errors that follow`;
 }
 

@@ -38,6 +38,8 @@ export interface GuessedReply {
   readonly route: string;
   /** For a lookup: the dependency routes that created the objects which the lookup asks for. */
   readonly found?: readonly string[];
+  /** The unknown parameters because of which a lookup has hidden an object, with commas between them. */
+  readonly parameter?: string;
   /** The response body from the target file or an OpenAPI document. */
   readonly body?: unknown;
 }

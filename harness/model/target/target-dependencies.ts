@@ -144,7 +144,7 @@ const dependency = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "For the preset stripe: parameters that it does not model, and may ignore. The mock refuses other unknown parameters",
+      "Parameters that the mock does not know, and may ignore. The preset stripe refuses other unknown parameters, and a lookup asks about them. `[]`: all parameters of a lookup are filters",
     ),
   webhook: webhook
     .optional()

@@ -13,7 +13,6 @@ const NAME = /^[A-Za-z]\w*$/;
 const PRESET_OF = {
   searchLagMs: "stripe",
   oneAccount: "stripe",
-  ignoredParameters: "stripe",
   webhook: "stripe",
   starttls: "smtp",
 };

@@ -8,8 +8,8 @@ const GUESS = { "POST /*": { body: { id: "${id}" } } };
 const CHARGE = { amount: 5, customer: "cus_1", metadata: { reference: "ann:k-1" } };
 const finds = "POST /charges";
 
-async function provider(respond: object) {
-  const standIns = await openStandIns({ bank: { respond: { ...respond, ...GUESS, ...respond } } });
+async function provider(respond: object, settings = {}) {
+  const standIns = await openStandIns({ bank: { respond: { ...respond, ...GUESS, ...respond }, ...settings } });
   const store = standIns.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
   const call = async (path: string, body?: object, method = body ? "POST" : "GET") => {
     const response = await fetch(new URL(path, standIns.urlOf("bank")), {
@@ -70,4 +70,25 @@ test("a pasted line wins over `POST /*`, and its search is no effect", async () 
   await bank.call("/charges", CHARGE);
   expect(await bank.call("/v1.2/search", { reference: "ann:k-1" })).toMatchObject([CHARGE]);
   expect(bank.results()).toEqual(["executed", "read"]);
+});
+
+test.each([
+  ["reference=ann:k-1&skip=0&from=1700000000", undefined, 0, ["skip, from"]],
+  ["skip=0", undefined, 0, ["skip"]],
+  ["reference=ann:k-1&skip=0", ["skip"], 1, []],
+  ["reference=ann:k-1&skip=0", [], 0, []],
+  ["reference=ann:k-2&skip=0", undefined, 0, []],
+  ["customer=cus_1&reference=ann:k-2", undefined, 0, []],
+])("a lookup with %s that ignores %j finds %i objects, and asks about %j", async (query, ignored, count, asked) => {
+  await using bank = await provider({ "GET /charges": { finds, body: [] } }, ignored && { ignoredParameters: ignored });
+  await bank.call("/charges", CHARGE);
+  expect(await bank.call(`/charges?${query}`)).toHaveLength(count);
+  expect((await bank.store.read()).guesses?.map(({ parameter }) => parameter)).toEqual(asked);
+});
+
+test("without a journey, the call itself has the parameter that hid an object", async () => {
+  await using at = await openStandIns({ bank: { respond: { "GET /charges": { finds, body: [] }, ...GUESS } } });
+  await fetch(new URL("/charges", at.urlOf("bank")), { method: "POST", body: JSON.stringify(CHARGE) });
+  await fetch(new URL("/charges?customer=cus_1&skip=0", at.urlOf("bank")));
+  expect(at.dependencies.log.calls.map(({ made }) => made.parameter)).toEqual([undefined, "skip"]);
 });

@@ -13,7 +13,7 @@ import { covers, fixedReply, isRead, responseTo, routeOf } from "../declared-rou
 import type { Executed, Handler } from "../preset.ts";
 import { bodyWith, listIn } from "./found-body.ts";
 import { type MadeObject, MadeObjects, type ReadCall } from "./made-objects.ts";
-import { termsOf } from "./search-terms.ts";
+import { type Term, termsOf } from "./search-terms.ts";
 
 const ASKS = /(^|_)(search|query|lookup|find|status|[ei]nquir[ey]|retrieve|list|get|check)(_|$)/;
 /** These words of a path name no kind of object. */
@@ -46,16 +46,40 @@ export class Lookups {
     const [pattern = "", declared] = responseTo(this.#file, call.request) ?? [];
     const response = this.learned.get(route) ?? declared;
     const isAligned = pattern.split("/").length === route.split("/").length && !/^\w+ \/\*$/.test(pattern);
-    const find = () => this.objects.find(termsOf(isAligned ? pattern : route, call.request, call.fields));
-    if (response?.finds !== undefined) return { route, noun: null, execute: () => answered(response, find()) };
+    const ignored = this.#file.ignoredParameters?.map(snakeCased) ?? [];
+    const terms = () =>
+      termsOf(isAligned ? pattern : route, call.request, call.fields).filter(({ name }) => !ignored.includes(name));
+    const find = () => this.objects.find(terms());
+    const { finds } = response ?? {};
+    const isWanted = (one: MadeObject) => (finds ? covers(finds, one.route) : nounOf(one.route) === nounOf(route));
+    const withDoubt = (executed: Executed) => this.#withDoubt(route, executed, terms(), isWanted);
+    if (response && finds) return { route, noun: null, execute: () => withDoubt(answered(response, find())) };
     const isOfOthers = handler?.isForwarded || (this.#hasPreset && declared === undefined);
     if (handler !== null && isOfOthers) return handler;
     const isGuess = handler === null || isDeepStrictEqual(declared?.body, GUESSED_BODY);
     const mayAsk = handler === null || handler.noun === null || (isGuess && pattern === "POST /*");
     const isLookup = isRead(call.request, call.text) || (mayAsk && ASKS.test(wordsOf(route).at(-1) ?? ""));
-    if (isLookup && this.onGuess && !isOfOthers) return this.#guessing(handler, { route, declared, isGuess, find });
+    if (isLookup && this.onGuess && !isOfOthers) {
+      const guessing = this.#guessing(handler, { route, declared, isGuess, find });
+      return guessing && afterwards(guessing, withDoubt);
+    }
     if (handler === null) this.onGuess?.({ route });
     return handler?.noun ? afterwards(handler, (executed) => this.#remember(route, call, executed)) : handler;
+  }
+
+  /** Notes the unknown parameters that hide an object. An empty `ignoredParameters` says that all are filters. */
+  #withDoubt(
+    route: string,
+    executed: Executed,
+    terms: readonly Term[],
+    isWanted: (one: MadeObject) => boolean,
+  ): Executed {
+    const { ignoredParameters: ignored } = this.#file;
+    const hiding = ignored?.length === 0 ? [] : this.objects.hidingParameters(terms, isWanted);
+    if (hiding.length === 0) return executed;
+    const parameter = [...(ignored ?? []), ...hiding].join(", ");
+    this.onGuess?.({ route, parameter });
+    return this.onGuess ? executed : { ...executed, parameter };
   }
 
   #remember(route: string, call: ReadCall, executed: Executed): Executed {

@@ -4,7 +4,7 @@ import { bodyFields, type Fields, fieldText } from "../../../model/client/reques
 import type { Incoming } from "../../processor/processor-server.ts";
 import { SavedMap } from "../../processor/saved-map.ts";
 import type { Executed, Restore } from "../preset.ts";
-import { filtersIn, fits, isRequired, type Term, termsIn, termsOf } from "./search-terms.ts";
+import { filtersIn, fits, isPlainNumber, isRequired, type Term, termsIn, termsOf } from "./search-terms.ts";
 
 type Members = Readonly<Record<string, unknown>>;
 
@@ -34,6 +34,8 @@ export class MadeObjects {
   readonly #objects = new SavedMap<MadeObject>();
   /** The numbers by value and by path, also those of other plays. It keeps a lookup fast during a load. */
   readonly #index = new Map<string, Set<string>>();
+  /** The parameters whose value some object has had. They are filters. */
+  readonly #understood = new Set<string>();
   #count = 0;
 
   /** Call it when a write has taken effect. */
@@ -68,6 +70,24 @@ export class MadeObjects {
     const [rarest] = filters.filter(isRequired).sort((one, other) => sizeOf(one) - sizeOf(other));
     const objects = (rarest ? this.#having(rarest.value) : [...this.#objects]).map(([, one]) => one);
     return objects.filter((one) => filters.every((filter) => fits(one.terms, filter)));
+  }
+
+  /**
+   * The parameters that alone keep a lookup from finding an object, and that may be no filters, such as `skip=0`. No field
+   * of that object has their name, and no object has ever had their value. `isWanted`: the lookup is about this object.
+   */
+  hidingParameters(terms: readonly Term[], isWanted: (object: MadeObject) => boolean): readonly string[] {
+    const required = filtersIn(terms, (value) => this.#having(value).length > 0).filter(isRequired);
+    for (const term of required)
+      if (!this.#understood.has(term.name) && this.#having(term.value).some(([, one]) => fits(one.terms, term)))
+        this.#understood.add(term.name);
+    const open = required.filter(({ name }) => name !== "" && !this.#understood.has(name));
+    // Without any other filter, a value that could be an id is the filter.
+    const unknown = open.length < required.length ? open : open.filter(isPlainNumber);
+    const names = new Set(unknown.map(({ name }) => name));
+    const found = names.size === 0 ? [] : this.find(terms.filter(({ name }) => !names.has(name))).filter(isWanted);
+    for (const { name } of found[0]?.terms ?? []) if (names.has(name)) this.#understood.add(name);
+    return found.some((one) => one.terms.every(({ name }) => !names.has(name))) ? [...names] : [];
   }
 
   save(): Restore {

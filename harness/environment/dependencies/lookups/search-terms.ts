@@ -54,6 +54,11 @@ export function isRequired({ name, value }: Term): boolean {
   return name === "" || NAMING.test(name) || /\d/.test(value);
 }
 
+/** A number without the name of an id, as a page or a time is. */
+export function isPlainNumber({ name, value }: Term): boolean {
+  return !NAMING.test(name) && /^[\d.]+$/.test(value);
+}
+
 /** A provider may call a filter otherwise than the field that it reads, so any field counts if none has its name. */
 export function fits(object: readonly Term[], filter: Term): boolean {
   const named = object.filter(({ name }) => name !== "" && name === filter.name);

@@ -20,7 +20,9 @@ export class GuessedReplies {
 
   /** The responses that were guessed between two checkpoints, except those that the user's test also got. */
   between(base: Checkpoint, end: Checkpoint): readonly Guess[] {
-    return guessesBetween(base, end).filter((one) => !this.#recorded.has(situationOf(one)));
+    return guessesBetween(base, end).filter(
+      (one) => one.parameter !== undefined || !this.#recorded.has(situationOf(one)),
+    );
   }
 
   /** Returns true only once for each request and lookup, so that the search for a response is not repeated. */
@@ -30,9 +32,9 @@ export class GuessedReplies {
   }
 
   /** The line to add to the target file in order to define the mock's response to this call. */
-  lineFor(guess: Route): string {
+  lineFor(guess: Guess): string {
     const response = this.proposed.get(siteOf(guess));
-    return response ? responseLine(guess, response) : routeLine(guess);
+    return response && !guess.parameter ? responseLine(guess, response) : routeLine(guess);
   }
 
   get notes(): readonly string[] {
