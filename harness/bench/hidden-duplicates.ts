@@ -1,11 +1,11 @@
 /** With only a URL, nothing but its response shows that a replay was one. */
 import { counted } from "../core/counted.ts";
 import type { RunHistory } from "../model/run/history.ts";
-import { sameBody } from "../model/target/operation.ts";
+import { sameSteadyBody } from "../model/run/response-values.ts";
 import type { Target } from "../model/target/target.ts";
 
 /** At most one sentence. */
-export function hiddenDuplicates({ scenarios }: RunHistory, { file, remote }: Target): readonly string[] {
+export function hiddenDuplicates({ scenarios }: RunHistory, { file, remote, contract }: Target): readonly string[] {
   if (!remote?.isDirect || file.effects !== undefined) return [];
   const { length } = scenarios
     .flatMap(({ operations }) => operations)
@@ -13,7 +13,7 @@ export function hiddenDuplicates({ scenarios }: RunHistory, { file, remote }: Ta
       const [first, ...later] = attempts.flatMap(({ outcome }) =>
         outcome.kind === "responded" && outcome.status < 400 ? outcome.body : [],
       );
-      return first !== undefined && later.some((body) => !sameBody(body, first));
+      return first !== undefined && later.some((body) => !sameSteadyBody(body, first, contract.replay.volatile));
     });
   const fix = remote.list ? "write ${operation} into --body" : "add --effects 'GET <the list of the objects>'";
   return length === 0

@@ -29,8 +29,9 @@ export async function sendAndRecord(
   if (ticket === null) return { outcome: { kind: "refused", reason: "no request was left" }, at: stage.now() };
   const from = stage.now();
   stage.journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
-  const outcome = await sender.send(url, request);
+  const got = await sender.send(url, request);
   const at = stage.now();
+  const outcome = allowance ? await allowance.limit.marked(got, false) : got;
   allowance?.land(outcome, ticket);
   allowance?.keep(text, outcome, at - from);
   const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);

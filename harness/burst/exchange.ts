@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import type { Barrier } from "../model/run/event.ts";
 import { connectTimeoutOf } from "../model/run/shed-load.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
+import { additionsFor } from "./access.ts";
 import { BarrierSocket } from "./barrier-socket.ts";
 import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
 import { outcomeOfError, truncatedBy } from "./lost-response.ts";
@@ -106,19 +107,23 @@ function send(
 ): { readonly client: ClientRequest } | { readonly error: Error } {
   const { exact } = request;
   const body = exact?.body ?? Buffer.from(request.body);
+  const added = additionsFor(base);
   try {
     const client = httpRequest({
       createConnection: () => socket,
       host: base.hostname,
       port: base.port,
+      // Without it, the header Host would name port 80 for every URL that has no port.
+      defaultPort: base.protocol === "https:" ? 443 : 80,
       method: request.method,
-      path: joinPath(base, request.path),
+      path: added.prefix + joinPath(base, request.path),
       // Idemproof closes the connection itself. A target that is told to close may respond to the headers alone and
       // close at once. The rest of the request is then unread, so the connection is reset and the response is lost.
       headers: exact
         ? [...exact.headers, "Connection", "keep-alive"]
         : {
             connection: "keep-alive",
+            ...added.headers,
             ...request.headers,
             ...(body.length > 0 ? { "content-length": body.length } : {}),
           },

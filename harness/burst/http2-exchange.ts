@@ -12,7 +12,8 @@ import {
 } from "node:http2";
 import { connectTimeoutOf } from "../model/run/shed-load.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
-import { CONNECT_MS, joinPath } from "./connection.ts";
+import { USER_AGENT } from "./access.ts";
+import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
 import { type Exchange, type ExchangeOptions, exchangeOf } from "./exchange.ts";
 import { lossOf, malformed } from "./lost-response.ts";
 import { ResponseReader, responseHeaders } from "./response-reader.ts";
@@ -34,7 +35,8 @@ export class Http2Connection implements Disposable {
 
   constructor(base: URL) {
     this.#base = base;
-    this.#session = connect(base);
+    const createConnection = () => connectTo(base, undefined, "h2");
+    this.#session = connect(base, base.protocol === "https:" ? { createConnection } : {});
     this.#limit = setTimeout(() => {
       this.#session.destroy(new Error(connectTimeoutOf(CONNECT_MS)));
     }, CONNECT_MS);
@@ -116,6 +118,7 @@ export class Http2Connection implements Disposable {
     try {
       const stream = this.#session.request(
         {
+          ...(headers.every(([name]) => name?.toLowerCase() !== "user-agent") && USER_AGENT),
           ...Object.fromEntries(headers),
           ...(bytes > 0 ? { "content-length": String(bytes) } : {}),
           ":method": request.method,

@@ -1,7 +1,9 @@
 /** Reads and decompresses the body of a response. One limit holds before and after decompression. */
+
 import { isUtf8 } from "node:buffer";
 import { createHash, type Hash } from "node:crypto";
 import type { Body, Headers, Outcome } from "../model/target/operation.ts";
+import { outlineOf } from "./body-outline.ts";
 import { decoded } from "./content-encoding.ts";
 
 /** No order or payment API responds with more. */
@@ -93,7 +95,9 @@ export class ResponseReader {
 
   #withDigest(bytes: Buffer): Body {
     const digest = createHash("sha256").update(bytes).digest("hex");
-    const body = { text: bytes.subarray(0, this.#recordMax).toString("utf8"), bytes: bytes.length, digest };
+    const outline = bytes.length > this.#recordMax && outlineOf(bytes.toString(), this.#recordMax);
+    const text = bytes.subarray(0, this.#recordMax).toString("utf8");
+    const body = { text, bytes: bytes.length, digest, ...(outline && { outline }) };
     if (bytes.length > this.#recordMax)
       tails.set(body, bytes.subarray(this.#recordMax).subarray(-TAIL_BYTES).toString());
     return body;

@@ -1,7 +1,8 @@
 /** Limits how deep the JSON of a request is nested. The code that edits it is recursive. */
+
+import { isDeeperThan } from "../core/depth.ts";
 import { Failure } from "../core/fail.ts";
 import { parseJson } from "../core/json.ts";
-import { isDeeperThan } from "../target-file/text/nesting.ts";
 
 /** A target file has 64 levels, and the body of a step begins at the seventh. */
 export const BODY_DEPTH_MAX = 56;

@@ -4,6 +4,7 @@
  */
 
 import { Failure } from "../core/fail.ts";
+import { isPattern, withField } from "../core/field.ts";
 import { isMap, parseJson, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
 import type { Headers } from "../model/target/operation.ts";
@@ -64,7 +65,14 @@ export function keyIn({ path, headers, body }: Sample): KeyPlace | null {
   const part = multipartFields(body).find(({ name, value }) => value === "${key}" || isKeyField(name));
   if (part !== undefined) return { body: part.pattern };
   const field = leavesIn(body).find(({ pointer, value }) => value === "${key}" || isKeyField(nameAt(pointer)));
-  return field === undefined ? null : { body: field.pointer };
+  return field === undefined ? keyInText(body) : { body: field.pointer };
+}
+
+/** A key inside a longer text, such as a GraphQL query or XML. Its place is a pattern of the words before it. */
+function keyInText(body: string): KeyPlace | null {
+  const [, before] = /([^$\n{}]{1,24})\$\{key\}/.exec(body) ?? /(@idempotent\(\s*key:\s*\\")/.exec(body) ?? [];
+  if (before === undefined) return null;
+  return { body: String.raw`${before.replaceAll(/[^\w\s@:=<>"]/g, "\\$&")}(\$\{key\}|[\w-]*)` };
 }
 
 /** An id of the request may be its key, or only a tracing id. The behaviour of the service decides. */
@@ -77,6 +85,8 @@ function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
 
 /** Removes the key. Otherwise a request "without a key" would still have the key of the sample. */
 export function withoutKey(sample: Sample, key: KeyPlace): Sample {
+  if ("body" in key && isPattern(key.body))
+    return multipartFields(sample.body).length > 0 ? sample : { ...sample, body: withField(sample.body, key.body, "") };
   const fields = parseJson(sample.body);
   if (!("body" in key) || !isMap(fields) || valueAt(fields, key.body) === undefined) return sample;
   return { ...sample, body: withValue(sample.body, key.body, undefined) };

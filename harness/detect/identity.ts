@@ -1,12 +1,12 @@
 /** Decides whether two responses are about one operation, also where a replay is not the same text. */
+
 import { isDeepStrictEqual } from "node:util";
 import { parseJson, valueAt } from "../core/json.ts";
+import { OF_AN_ATTEMPT } from "../model/target/english-words.ts";
 import type { Exchange } from "./client.ts";
 import { leavesIn, nameAt, operationName } from "./sample.ts";
 
 const ID = /(^|-)(id|sid|uuid|guid|number|no|token|ref|reference)$/;
-/** These fields identify an attempt, not an operation. */
-const OF_AN_ATTEMPT = /request|trace|correlation|span|debug/i;
 /** A second effect may keep every id and only raise a number, as in a cart. */
 const AMOUNT = /\/(quantity|qty)$|^\/amount$/i;
 

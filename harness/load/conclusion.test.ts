@@ -13,7 +13,8 @@ function stepOf(
   { latencyMs = 10, shed = 0, ...others }: { latencyMs?: number; shed?: number } & Facts = {},
 ) {
   const tally = new Tally();
-  for (let index = 0; index < rate; index += 1) tally.countRequest(latencyMs * 1_000, index < shed, index < shed);
+  for (let index = 0; index < rate; index += 1)
+    tally.countRequest(latencyMs * 1_000, { isSuccess: index >= shed, isError: index < shed, isShed: index < shed });
   Object.assign(tally, { operations: rate, completed: rate - shed });
   return { ...tally.figures(0, 1_000), kind: "rate", keepsUp: true, lateMicros: 1_000, ...others };
 }

@@ -4,7 +4,7 @@ import { counted } from "../core/counted.ts";
 import type { Harm } from "../model/target/harm.ts";
 import { singleQuestions } from "../report/reporters/questions.ts";
 import type { LoadFigures, LoadReport } from "./report/load-report.ts";
-import { isDuring, isOfSums, nounOf } from "./report/load-steps.ts";
+import { isDuring, isOfSums, latenciesApart, nounOf } from "./report/load-steps.ts";
 import { placesOf } from "./report/load-watched.ts";
 import { countText, percentText, rateText, timeText } from "./report/load-words.ts";
 
@@ -60,8 +60,10 @@ function rateSentence(
   return `Held ${rateText(best.offeredRate)} ${nounOf(load)}s/s${p99Of(best)}${broke}.`;
 }
 
-function p99Of({ latencyMicros }: LoadFigures): string {
-  return latencyMicros === null ? "" : ` at p99 ${timeText(latencyMicros.p99)}`;
+function p99Of(figures: LoadFigures): string {
+  const [successes] = latenciesApart(figures);
+  const apart = successes ? ` (successes: ${timeText(successes.latencyMicros.p99)})` : "";
+  return figures.latencyMicros === null ? "" : ` at p99 ${timeText(figures.latencyMicros.p99)}${apart}`;
 }
 
 function harmSentence(report: Concluded): string {

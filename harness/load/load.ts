@@ -10,6 +10,7 @@
  */
 
 import { Failure, messageOf } from "../core/fail.ts";
+import { warn } from "../core/warning.ts";
 import { endedProcessOf } from "../environment/running-target.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Progress } from "../runner/progress.ts";
@@ -24,6 +25,7 @@ import { runningLoad, startJudge, supervise } from "./load-parts.ts";
 import { type LoadEnd, measuredLoad } from "./measured-load.ts";
 import type { Measures } from "./metrics/load-metrics.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
+import { blindLoadWarning } from "./remote/blind-load.ts";
 import { isListed, listedEffects } from "./remote/listed-effects.ts";
 import type { LoadReport } from "./report/load-report.ts";
 import { countText } from "./report/load-words.ts";
@@ -59,6 +61,8 @@ export async function concluded(
 async function measure(mix: OperationMix, options: LoadOptions): Promise<MeasuredLoad> {
   const { plan, directory, signal, deadline, progress } = options;
   await using ready = await unlessInterrupted(deadline, readyTarget(mix, options));
+  const warning = blindLoadWarning(ready.measured.target, plan);
+  if (warning !== undefined) warn(warning);
   using sender = new Sender(plan.timeoutMs);
   using patientSender = new Sender(ready.stage.timeoutMs);
   const stop = new AbortController();

@@ -13,7 +13,7 @@ import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
 import type { LoadReport, LoadViolation } from "./report/load-report.ts";
 import { joinedWatched, NOTHING_WATCHED, type Watched } from "./report/load-watched.ts";
 import { countText } from "./report/load-words.ts";
-import { spentText } from "./report/spent-words.ts";
+import { spentTexts } from "./report/spent-words.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { type OperationMix, sendsKeys } from "./traffic/operation-mix.ts";
 import { unmeasuredLoad } from "./unmeasured-load.ts";
@@ -58,7 +58,7 @@ export function measuredLoad(
       ...notes,
       ...notesOf(load, ready, options, { findings, hasGroundTruth }),
       ...(remote?.notes ?? []),
-      ...(spent ? [spentText(spent, "load.json")] : []),
+      ...(spent ? spentTexts(spent, "load.json") : []),
     ],
     ...(spent && { spent }),
     target: facts.target,

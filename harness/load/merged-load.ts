@@ -54,6 +54,7 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
         reads: sum(({ spent }) => spent?.reads ?? 0),
         throttled: sum(({ spent }) => spent?.throttled ?? 0),
         created: reports.flatMap(({ spent }) => spent?.created ?? []),
+        ...(reports.some(({ spent }) => spent?.mayHaveMore) && { mayHaveMore: true as const }),
       },
     }),
     ...(proof.length > 0 && { proof }),

@@ -33,7 +33,17 @@ export function warnAbout({ warnings = [] }: DescribedTarget): void {
   for (const warning of warnings) warn(`warning: ${withoutEnvironment(warning)}`);
 }
 
-const WITH_URL = ["request", "body", "header", "success", "outcome", "contract", "effects", "maxObjects"] as const;
+const WITH_URL = [
+  "request",
+  "body",
+  "header",
+  "success",
+  "outcome",
+  "volatile",
+  "contract",
+  "effects",
+  "maxObjects",
+] as const;
 
 /** Refuses options that would have no effect. */
 function checkCombination(path: string | undefined, options: DirectOptions): void {

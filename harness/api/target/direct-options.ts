@@ -1,16 +1,22 @@
 /** The flags that describe a running service, and what they say beside its request. */
 
 import { Failure } from "../../core/fail.ts";
+import type { CurlOption } from "../../detect/curl/options.ts";
 import type { Rate, Remote } from "../../model/target/remote.ts";
 
 export interface DirectOptions {
   readonly url?: readonly string[];
   readonly curl?: string;
+  /** No flag: the options of `--curl` that are no part of its request, such as `--cert`. */
+  readonly connection?: readonly CurlOption[];
+  /** No flag: what `--curl` has that only a shell could replace. */
+  readonly unexpanded?: readonly string[];
   readonly request?: string;
   readonly body?: string;
   readonly header?: readonly string[];
   readonly success?: readonly string[];
   readonly outcome?: readonly string[];
+  readonly volatile?: readonly string[];
   readonly contract?: string;
   readonly effects?: string;
   readonly rateLimit?: string;
@@ -30,6 +36,7 @@ export function remoteOf(options: DirectOptions): Remote {
     ...(rateLimit !== undefined && { rate: rateOf(rateLimit) }),
     ...(maxObjects !== undefined && { objectsMax: maxObjects }),
     ...(isDirect(options) && { isDirect: true }),
+    ...(options.connection?.some(({ name }) => name === "location") && { followsRedirects: true }),
     ...(effects !== undefined && { list: listOf(effects, url) }),
     ...(isDirect(options) && outcome.length === 0 && { findsOutcome: true }),
   };

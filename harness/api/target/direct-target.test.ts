@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { withKeyInBody } from "../../model/target/payload.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import { partsAt } from "./target-parts.ts";
 
@@ -15,11 +16,25 @@ test("a curl command gives a form, the place of its key, and a source without it
 });
 
 test.each([
+  [String.raw`{"query":"mutation { pay @idempotent(key: \"KEY\") { id } }"}`, "4f5b-6ebf"],
+  [String.raw`{"query":"mutation { pay(token: \"KEY\") { id } }"}`, "${key}"],
+  ["<pay><token>KEY</token></pay>", "${key}"],
+])("the key inside %s is replaced, and a request without a key lacks it", async (text, pasted) => {
+  const { contract, file } = await chosenTarget(undefined, { ...given, body: text.replace("KEY", pasted) });
+  const { placement } = contract.key;
+  const body = String(file.operations["request"]?.request.body);
+  expect(body).toBe(text.replace("KEY", ""));
+  expect("body" in placement && withKeyInBody(body, placement.body, "KEY")).toBe(text);
+});
+
+test.each([
+  [{ body: `${'{"a":'.repeat(20_000)}1${"}".repeat(20_000)}` }, /--body: .*more than \d+ levels/],
+  [{ volatile: ["ray"] }, /--volatile: .*pointer/],
   [{ contract: "stripe" }, /--contract: found .*did you mean stripe-v1/],
   [{ rateLimit: "25" }, /--rate-limit: found 25, expected .* 25\/s/],
   [{ effects: "DELETE /orders" }, /--effects: found DELETE/],
   [{ effects: "GET http://127.0.0.1:2/orders" }, /on the host of --url/],
   [{ body: "amount=5", outcome: ["/amout"] }, /--outcome: found \/amout, expected a field of --body/],
-])("the mistake in %j is named by its flag", async (options, message) => {
+])("mistake %# is named by its flag", async (options, message) => {
   await expect(chosenTarget(undefined, { ...given, ...options })).rejects.toThrow(message);
 });

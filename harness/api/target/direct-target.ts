@@ -3,7 +3,10 @@
 import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
-import { curlRequest } from "../../detect/curl/curl-request.ts";
+import { isHonoured, reachLikeCurl } from "../../detect/curl/curl-access.ts";
+import { connectionOptions, curlRequest } from "../../detect/curl/curl-request.ts";
+import { flagOf } from "../../detect/curl/options.ts";
+import { unexpandedIn } from "../../detect/curl/words.ts";
 import { isFormText } from "../../detect/given-request.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { foundSecret } from "../../target-file/mistake.ts";
@@ -15,7 +18,8 @@ import { directRequest } from "./direct-request.ts";
 export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<DirectOptions> {
   if (curl === undefined) return options;
   const text = (curl.startsWith("@") ? await fileText(curl.slice(1), "--curl: ") : curl).trim().replace(/^\$ /, "");
-  const { origin, sample } = curlRequest([/^curl(\.exe)?\s/.test(text) ? text : `curl ${text}`]);
+  const words = [/^curl(\.exe)?\s/.test(text) ? text : `curl ${text}`];
+  const { origin, sample } = curlRequest(words);
   const { header = [] } = options;
   const replaced = header.map((line) => headerOf(line)[0].toLowerCase());
   // The run sets this type by itself, and a replay would ask for it as a secret of the user.
@@ -28,6 +32,8 @@ export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<
     url: [origin],
     request: `${sample.method} ${sample.path}`,
     ...(sample.body !== "" && { body: sample.body }),
+    connection: connectionOptions(words),
+    unexpanded: unexpandedIn(text),
     ...options,
     header: [...pasted.map(([name, value]) => `${name}: ${value}`), ...header],
   };
@@ -54,13 +60,29 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
         outcome: options.outcome?.filter((field) => field !== "none") ?? [],
       },
     },
-    contract: { extends: options.contract ?? "strict", ...(placement && { key: { placement } }) },
+    contract: {
+      extends: options.contract ?? "strict",
+      ...(placement && { key: { placement } }),
+      ...(options.volatile && { replay: { volatile: options.volatile } }),
+    },
   };
   const target = parseTarget(input, process.cwd(), (mistakes) => {
     const lines = mistakes.map(({ message }) => `  ${inFlags(message)}`);
     return new Failure("usage", `the options do not describe a target:\n${lines.join("\n")}`);
   });
-  return { ...target, remote: remoteOf(options) };
+  for (const url of target.file.urls ?? []) reachLikeCurl(new URL(url), options.connection ?? []);
+  return { ...target, remote: remoteOf(options), warnings: [...(target.warnings ?? []), ...curlWarnings(options)] };
+}
+
+function curlWarnings({ connection = [], unexpanded = [] }: DirectOptions): readonly string[] {
+  const ignored = new Set(connection.filter((one) => !isHonoured(one)).map(flagOf));
+  return [
+    ...(ignored.size > 0 ? [`Idemproof ignores ${[...ignored].join(", ")} of the curl command`] : []),
+    ...unexpanded.map(
+      (text) =>
+        `${text} in the curl command stays text, because no shell runs it: write its value, or an exported variable in capitals`,
+    ),
+  ];
 }
 
 /** The flag for each place of a target file. */
@@ -70,6 +92,7 @@ const FLAGS: readonly (readonly [RegExp, string])[] = [
   [/^operations\.request\.request\.(body|form)[^:]*|request\.body/g, "--body"],
   [/^operations\.request\.request[^:]*/, "--request"],
   [/^callers\.caller\.headers\.?/, "--header "],
+  [/^contract\.replay\.volatile[^:]*/, "--volatile"],
   [/^urls[^:]*/, "--url"],
 ];
 

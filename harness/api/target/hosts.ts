@@ -1,5 +1,7 @@
 /** Idemproof sends load to loopback only, unless the user allows another host by name. */
+
 import { Failure } from "../../core/fail.ts";
+import { isLoopback } from "../../core/host.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { forwardUrl } from "../../model/target/target-dependencies.ts";
 
@@ -29,8 +31,4 @@ export function checkHosts(file: Hosts, allowed: readonly string[]): void {
     (hosts) =>
       `a dependency of ${file.name} forwards to a server that is not on this machine (${hosts}). It would really execute every call. If you want that`,
   );
-}
-
-function isLoopback(host: string): boolean {
-  return host === "localhost" || host.endsWith(".localhost") || host === "[::1]" || /^127(\.\d+){3}$/.test(host);
 }

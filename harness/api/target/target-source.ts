@@ -1,5 +1,8 @@
 /** Records the source of a run's target in its replay settings, and gets the target from that source again. */
+
 import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { isHonoured, withoutPassword } from "../../detect/curl/curl-access.ts";
 import type { DirectSource, Source } from "../../model/run/replay-settings.ts";
 import { REDACTED, redacted, secretsOf, withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
@@ -16,6 +19,7 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
   const { url, request = "", body = null, success = null, outcome = [], contract = null } = options;
   const keepsUrl = url.every(isPublic);
   const keepsBody = body === null || isPublic(body);
+  const connection = options.connection?.filter(isHonoured).map(withoutPassword) ?? [];
   return {
     kind: "direct",
     urls: keepsUrl ? [...url] : [],
@@ -27,6 +31,8 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
     ...(effects && { effects: withoutQuerySecrets(effects, secrets) }),
     ...(rateLimit && { rateLimit }),
     ...(maxObjects && { maxObjects }),
+    ...(options.volatile && { volatile: [...options.volatile] }),
+    ...(connection.length > 0 && { connection }),
     ...(key && { placesKey: true }),
     ...(key && "header" in key && { keyHeader: `${key.header}: ${key.quoted ? '"${key}"' : "${key}"}` }),
     headers: Object.values(file.callers).flatMap(({ headers }) => Object.keys(headers)),
@@ -52,12 +58,22 @@ export function sourceArguments(source: Source): readonly string[] {
     ...(success === null ? [] : ["--success", success.join(",")]),
     ...(outcome.length === 0 ? [] : ["--outcome", outcome.join(",")]),
     ...(contract === null ? [] : ["--contract", contract]),
+    ...flag("--volatile", source.volatile?.join(",")),
+    ...flag("--curl", connectionCommand(source)),
     ...flag("--effects", source.effects),
     ...rate,
     ...flag("--max-objects", source.maxObjects),
     ...flag("--header", source.keyHeader),
     ...headerArguments(source),
   ];
+}
+
+/** Only a curl command can hold these options. The other flags replace its request. */
+function connectionCommand({ connection, urls: [url = "…"] }: DirectSource): string | undefined {
+  const words = connection?.flatMap(({ name, value }) =>
+    /insecure|location/.test(name) ? `--${name}` : [`--${name}`, value.replace(REDACTED, "…")],
+  );
+  return words && ["curl", url, ...words].map(shellWord).join(" ");
 }
 
 export function headerArguments({ headers }: DirectSource): readonly string[] {
@@ -93,7 +109,12 @@ async function directAgain(source: DirectSource, { url, body, header = [] }: Giv
     ];
     throw new Failure("usage", `a report contains no secrets. Give these again, as in the run: ${options.join(" ")}`);
   }
-  const { effects, rateLimit, maxObjects, keyHeader } = source;
+  const { effects, rateLimit, maxObjects, keyHeader, volatile, connection = [] } = source;
+  if (connection.some(({ value }) => value.includes(REDACTED)))
+    throw new Failure(
+      "usage",
+      "--curl had the password of a certificate or a proxy, which a report does not contain. Repeat the run, or write the password there as ${env:NAME}",
+    );
   if (`${source.request}${effects}`.includes(REDACTED))
     throw new Failure(
       "usage",
@@ -104,6 +125,8 @@ async function directAgain(source: DirectSource, { url, body, header = [] }: Giv
     url: url ?? source.urls,
     request: source.request,
     outcome: source.outcome,
+    connection,
+    ...(volatile && { volatile }),
     header: keyHeader ? [...header, keyHeader] : header,
     ...(effects && { effects }),
     ...(rateLimit && { rateLimit }),

@@ -2,11 +2,12 @@
 
 import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import type { Quantile } from "../../load/report/measurement.ts";
-import { spentText } from "../../load/report/spent-words.ts";
+import { spentTexts } from "../../load/report/spent-words.ts";
 import { COSTS, type Cost } from "../../model/run/cost.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { type BenchReport, type BenchTarget, type ClassReport, type Estimated, statusesText } from "./bench-report.ts";
 import { isDistortedByShed, percentText, SHED_STATUSES, shedIn, shedShareOf } from "./bench-shed.ts";
+import { tailAdvice } from "./tail-advice.ts";
 
 export const SHOWN_QUANTILES: readonly Quantile[] = ["p50", "p90", "p99", "p99.9"];
 export const COST_NAMES: Readonly<Record<Cost, string>> = {
@@ -146,11 +147,13 @@ export function heldRulesOf({ target, rules, verdict }: BenchTarget): string[] {
 }
 
 /** What this bench did not check or could not measure. It is shown with every verdict. */
-export function unseenIn({ targets, generator }: BenchReport): string[] {
+export function unseenIn(report: BenchReport): string[] {
+  const { targets, generator } = report;
   const { lateMicros, lateMicrosMax, isLate } = generator;
   return [
     ...new Set(targets.flatMap((target) => unseenAt(target, nameOf(target, targets)))),
-    ...targets.flatMap(({ notes = [], spent }) => [...notes, ...(spent ? [spentText(spent, "bench.json")] : [])]),
+    ...targets.flatMap(({ notes = [], spent }) => [...notes, ...(spent ? spentTexts(spent, "bench.json") : [])]),
+    ...tailAdvice(report),
     ...(isLate === false && lateMicros.p99 > lateMicrosMax
       ? [
           `1 % of the requests started more than ${millis(lateMicros.p99)} ms late, so p99 and max may be that much too high`,

@@ -17,6 +17,7 @@ const URL_FLAGS = [
   "--effects",
   "--success",
   "--outcome",
+  "--volatile",
   "--contract",
 ];
 const LIMITS = "Limits for a running service";

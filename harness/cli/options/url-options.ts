@@ -21,6 +21,7 @@ export function addUrlOptions(command: Command): Command {
       "a field that a retry must not change, such as /amount, or none (repeatable) (default: detected)",
       several,
     )
+    .option("--volatile <pointer>", "a field of the response that may differ in each replay (repeatable)", several)
     .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
     .option("--effects <line>", "a request that lists the created objects, such as 'GET /orders'")
     .option("--rate-limit <rate>", "the service's rate limit, such as 25/s, 100/m, or 1000/h")

@@ -6,7 +6,7 @@ import { checkDepth } from "../body-depth.ts";
 import { MULTIPART_TYPE, multipartText } from "../multipart.ts";
 import type { Sample } from "../sample.ts";
 import { type CurlOption, optionsIn } from "./options.ts";
-import { cookiesOf, dataOf, headerLines, partOf, withNames } from "./values.ts";
+import { cookiesOf, dataOf, headerLines, partOf, withNames, withVariables } from "./values.ts";
 import { commandWords } from "./words.ts";
 
 export interface CurlRequest {
@@ -19,12 +19,18 @@ export interface CurlRequest {
 const OWN_HEADERS = /^(content-length|connection|accept-encoding|sec-.*|priority)$/i;
 /** These hold no list, and servers differ in which of two lines they take. */
 const SINGLE_HEADERS = /^(authorization|content-type|host)$/;
+const OF_THE_REQUEST =
+  /^(url(-query)?|data(-.*)?|json|form(-string)?|get|head|request|user(-agent)?|oauth2-bearer|referer|cookie|header)$/;
+/** These change only what curl prints, or ask for what Idemproof does anyway. */
+const WITHOUT_EFFECT =
+  /^([sSvifoOwDgNq#]|silent|show-(error|headers)|verbose|include|fail.*|output.*|write-out|dump-header|trace.*|stderr|.*progress-.*|no-buffer|globoff|basic|compressed|http1\.1|)$/;
 /** Ignoring these options would change the request, or send it to another server. */
 const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
   [/^upload-file$/, "a JSON body or a form with -d or -F: write the target file by hand for others"],
   [/^(config|variable|expand-.*|next|request-target)$/, "one request with all its options in the command"],
   [/^(netrc.*|digest|ntlm|negotiate|aws-sigv4)$/, "credentials in a header or with -u"],
   [/^(.*unix-socket|connect-to|resolve)$/, "the address of the service in the URL, and its name in -H 'Host: …'"],
+  [/^(socks.*|preproxy)$/, "an HTTP proxy in --proxy"],
 ];
 
 /** `words`: as a shell has split the command, or the whole command as one word. */
@@ -65,6 +71,11 @@ export function curlRequest(words: readonly string[]): CurlRequest {
 /** It reads none of the files that the command names. */
 export function curlUrl(words: readonly string[]): URL {
   return urlOf(optionsOf(words).filter(({ name }) => name === "url"));
+}
+
+/** The options that `curlRequest` leaves to its caller, who must honour each or name it in a warning. */
+export function connectionOptions(words: readonly string[]): readonly CurlOption[] {
+  return optionsOf(words).filter(({ name }) => !OF_THE_REQUEST.test(name) && !WITHOUT_EFFECT.test(name));
 }
 
 function optionsOf(words: readonly string[]): readonly CurlOption[] {
@@ -109,14 +120,7 @@ function joined(name: string, earlier: string | undefined, value: string): strin
 }
 
 function basic(user: string): string {
-  const plain = user.replaceAll(/\$\{env:(\w+)\}/g, (_, name: string) => {
-    const value = process.env[name];
-    if (value !== undefined) return value;
-    throw new Failure(
-      "usage",
-      `found $${name} in the user of the curl command, expected this environment variable to be set`,
-    );
-  });
+  const plain = withVariables(user, "the user");
   return `Basic ${Buffer.from(plain.includes(":") ? plain : `${plain}:`).toString("base64")}`;
 }
 

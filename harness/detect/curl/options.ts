@@ -10,16 +10,22 @@ const LONG_NAMES: Readonly<Record<string, string>> = {
   A: "user-agent",
   b: "cookie",
   d: "data",
+  E: "cert",
   e: "referer",
   F: "form",
   G: "get",
   H: "header",
   I: "head",
   K: "config",
+  k: "insecure",
+  L: "location",
+  m: "max-time",
   n: "netrc",
   T: "upload-file",
+  U: "proxy-user",
   u: "user",
   X: "request",
+  x: "proxy",
 };
 const SHORT_WITH_VALUE = "AbCcDdEeFHKmoPQrTtUuwXxYyz";
 /** From `curl --help all`, without the options of other protocols. */
@@ -60,4 +66,9 @@ function shortOptions(word: string, next: () => string): readonly CurlOption[] {
     options.push({ name, value: "" });
   }
   return options;
+}
+
+/** As the command has it, such as `--retry` or `-4`. */
+export function flagOf({ name }: CurlOption): string {
+  return `${name.length > 1 ? "--" : "-"}${name}`;
 }

@@ -1,5 +1,7 @@
 /** What the value of a curl option stands for: it may name a file, or need encoding. */
+
 import { readFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Part } from "../multipart.ts";
 import type { CurlOption } from "./options.ts";
@@ -61,9 +63,28 @@ export function cookiesOf(option: CurlOption, { hostname, pathname }: URL): read
     });
 }
 
+/** Fills in each `${env:NAME}`. `place`: the part of the command, for the error. */
+export function withVariables(text: string, place: string): string {
+  return text.replaceAll(/\$\{env:(\w+)\}/g, (_, name: string) => {
+    const value = process.env[name];
+    if (value !== undefined) return value;
+    throw new Failure(
+      "usage",
+      `found $${name} in ${place} of the curl command, expected this environment variable to be set`,
+    );
+  });
+}
+
 function fileText({ name }: CurlOption, path: string): string {
+  return fileBytes(name, path)
+    .toString()
+    .replace(/^\ufeff/, "");
+}
+
+/** `name`: the option that names the file. */
+export function fileBytes(name: string, path: string): Buffer {
   try {
-    return readFileSync(path, "utf8").replace(/^\ufeff/, "");
+    return readFileSync(path.replace(/^~(?=\/)/, homedir));
   } catch (error) {
     throw new Failure("usage", `--${name} of the curl command: ${path} cannot be read (${messageOf(error)})`, {
       cause: error,

@@ -40,6 +40,13 @@ export function commandWords(pasted: string): readonly string[] {
   return words.slice(0, end < 0 ? undefined : end).map((word) => unquoted(word.replace(/;$/, "")));
 }
 
+/** What a shell would have replaced, and `commandWords` keeps as text: `$token` and `$(…)`. */
+export function unexpandedIn(pasted: string): readonly string[] {
+  const open = pasted.replaceAll(PART, (whole) => (/^\$?'/.test(whole) ? "" : whole.replaceAll(/\\./gs, "")));
+  const found = [...open.matchAll(/\$\(|\$\{[a-z]\w*\}|\$[a-z]\w*/gi)].map(([one]) => one.replace("(", "(…)"));
+  return [...new Set(found)].filter((one) => !VARIABLE.test(one) && !["${key}", "${operation}"].includes(one));
+}
+
 function unquoted(word: string): string {
   if (/^[\u2018\u201c]/.test(word))
     throw new Failure("usage", "found typographic quotes in the curl command, expected ' or \": replace them");

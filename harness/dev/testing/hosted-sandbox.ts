@@ -24,6 +24,10 @@ export interface SandboxOptions {
   /** Requests in each second: in a fixed window, or from a token bucket of the size `bucket`. */
   readonly limit?: number;
   readonly bucket?: number;
+  /** The status of the rate limit. Default: 429. */
+  readonly limitStatus?: number;
+  /** Changes each success. `isReplay`: its key had a response before. */
+  readonly respond?: (body: object, isReplay: boolean) => Reply;
   readonly retryAfter?: string;
   /** The status for a duplicate in flight. */
   readonly conflict?: number;
@@ -64,7 +68,8 @@ export async function startSandbox(options: SandboxOptions = {}) {
       if (options.hasOthers && count % 2 === 0) rows.push(rowOf(usual, Date.now()));
       record.reply ??= { status: 201, body: row };
     }
-    return record.print === print && record.reply ? record.reply : { status: 422, body: { error: "key reused" } };
+    if (record.print !== print || !record.reply) return { status: 422, body: { error: "key reused" } };
+    return options.respond?.(Object(record.reply.body), known !== undefined) ?? record.reply;
   };
 
   const replyTo = async (request: IncomingMessage): Promise<Reply> => {
@@ -75,7 +80,11 @@ export async function startSandbox(options: SandboxOptions = {}) {
     if (refusedKeys.has(key) || !isAllowed()) {
       truth.throttled += 1;
       if (defect === "stores-429") refusedKeys.add(key);
-      return { status: 429, body: {}, headers: options.retryAfter ? { "retry-after": options.retryAfter } : {} };
+      return {
+        status: options.limitStatus ?? 429,
+        body: {},
+        headers: options.retryAfter ? { "retry-after": options.retryAfter } : {},
+      };
     }
     if (request.method === "GET") {
       await sleep(options.latencyMs ?? 0);

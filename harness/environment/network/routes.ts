@@ -3,6 +3,7 @@
  * replica has links of its own.
  */
 
+import { accessOf } from "../../burst/access.ts";
 import { hostOf } from "../../core/host.ts";
 import type { LinkName } from "../../model/run/fault.ts";
 import type { LinkState } from "../../model/run/scenario.ts";
@@ -46,7 +47,8 @@ export function linkedDatabase(databases: readonly Database[]): Database | null 
 export async function withLinks(running: RunningTarget, servers: Servers): Promise<RunningTarget> {
   const { links, state, fetching } = servers.network;
   // Toxiproxy passes TLS on unchanged, and the certificate of a replica does not name the address of a link.
-  const isPlain = running.urls.every(({ protocol }) => protocol === "http:");
+  // A link would also bypass the proxy of a service.
+  const isPlain = running.urls.every((url) => url.protocol === "http:" && !accessOf(url).proxy);
   const linked = {
     ...running,
     links: {

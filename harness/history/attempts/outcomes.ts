@@ -131,7 +131,7 @@ function withHeaders(response: Responded, names: readonly string[] | null): Resp
     const value = headers[name];
     if (value !== undefined) kept[name] = value;
   }
-  return { kind, status, headers: kept, body };
+  return { kind, status, headers: kept, body, ...(response.isThrottled && { isThrottled: true }) };
 }
 
 function isBody(body: unknown): body is Body {

@@ -1,12 +1,12 @@
 /** Sample bodies of an operation: its example, then one with the required fields, then one with all fields. */
 
+import { isDeeperThan } from "../../core/depth.ts";
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { BODY_DEPTH_MAX, isTooDeep } from "../../detect/body-depth.ts";
 import { type Leaf, leavesIn, nameAt } from "../../detect/sample.ts";
 import { listOf, literal } from "../../environment/openapi/document.ts";
 import { exampleOf, type Field, fieldsOf, keyword, sampleOf } from "../../environment/openapi/schema.ts";
-import { isDeeperThan } from "../../target-file/text/nesting.ts";
 import type { Write } from "./operations.ts";
 
 /** A schema without examples gives "string", which few services accept for these. */

@@ -2,8 +2,10 @@
 
 import { bodyText, headersIn } from "../../api/target/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
 import { withoutCredentials } from "../../detect/curl/credentials.ts";
-import { curlRequest } from "../../detect/curl/curl-request.ts";
+import { connectionOptions, curlRequest } from "../../detect/curl/curl-request.ts";
+import { flagOf } from "../../detect/curl/options.ts";
 import { isCurl } from "../../detect/curl/words.ts";
 import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
@@ -149,6 +151,11 @@ function fromWords(words: readonly string[], choices: InitChoices): InitSource {
 
 function fromCurl(words: readonly string[], choices: InitChoices): InitSource {
   const { sample: pasted, origin } = curlRequest(words);
+  const ignored = connectionOptions(words).map(flagOf).join(", ");
+  if (ignored)
+    warn(
+      `warning: a target file cannot hold ${ignored} of the curl command. \`run --curl\` takes certificates, proxies, and -L`,
+    );
   const keyHeader = choices.key !== null && "header" in choices.key ? choices.key.header : "";
   const { sample, moved } = withoutCredentials(pasted, process.env, keyHeader);
   // The trial reads them as a run will.

@@ -85,12 +85,16 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
   let isSilent = false;
   for (const recorded of attempts) {
     if (!isSuccess(history, recorded) || mayHaveAnotherMarker(recorded)) continue;
-    const { text, digest } = recorded.outcome.body;
-    isSilent ||= digest !== undefined;
-    if (digest !== undefined || seen.has(text)) continue;
+    const mapping = endpointOf(history, recorded).answer;
+    const { body } = recorded.outcome;
+    // An outline has every id, but not every text.
+    const isReadable =
+      body.digest === undefined || (body.outline !== undefined && Object.keys(mapping ?? {}).join() === "id");
+    const text = body.outline ?? body.text;
+    isSilent ||= !isReadable;
+    if (!isReadable || seen.has(text)) continue;
     seen.add(text);
     const document = parseJson(text) ?? text;
-    const mapping = endpointOf(history, recorded).answer;
     if (mapping === null && history.contract.replay.body === "current-state") continue;
     if (index.isPlainly(document, mapping)) {
       checked += 1;

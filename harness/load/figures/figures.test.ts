@@ -8,7 +8,8 @@ const SECOND = 1_000_000;
 
 function tallyOf(count: number, latency: number): Tally {
   const tally = new Tally();
-  for (let index = 0; index < count; index += 1) tally.countRequest(latency, false, false);
+  for (let index = 0; index < count; index += 1)
+    tally.countRequest(latency, { isSuccess: true, isError: false, isShed: false });
   return tally;
 }
 
@@ -67,4 +68,15 @@ describe("the recovery", () => {
   test("is not a short gap between errors", () =>
     expect(recoveredAfterMs((ms) => (ms % 800 < 100 ? "failed" : 1))).toBeNull());
   test("is unknown while requests hang", () => expect(recoveredAfterMs((ms) => (ms % 20 ? "open" : 1))).toBeNull());
+});
+
+test("fast refusals do not lower the latency of the successes, also in a sum of shards", () => {
+  const tally = new Tally();
+  for (const isShed of [true, true, false])
+    tally.countRequest(isShed ? 7 : 45, { isSuccess: !isShed, isError: isShed, isShed });
+  expect(Tally.of([tally.figures(0, 1_000), tally.figures(0, 1_000)]).figures(0, 1_000)).toMatchObject({
+    latencyMicros: { p50: 7 },
+    successes: { requests: 2, latencyMicros: { p50: 45 } },
+    refusals: { requests: 4, latencyMicros: { p50: 7 } },
+  });
 });

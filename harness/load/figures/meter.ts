@@ -3,7 +3,7 @@ import type { Micros } from "../../model/target/operation.ts";
 import type { LoadFigures, LoadStep } from "../report/load-report.ts";
 import type { RecoveryWatch } from "./recovery-watch.ts";
 import { StepTally } from "./step-tally.ts";
-import { Tally } from "./tally.ts";
+import { type RequestEnding, Tally } from "./tally.ts";
 import { Timeline } from "./timeline.ts";
 
 /** A connection that fails with one of these says nothing about the target. */
@@ -72,11 +72,11 @@ export class Meter {
     if (this.#isMix) step.partOf(name).completed += 1;
   }
 
-  countRequest(step: StepTally, name: string, at: Micros, latency: Micros, isError: boolean, isShed: boolean): void {
-    if (this.#isMix) step.partOf(name).countRequest(latency, isError, isShed);
-    step.countRequest(latency, isError, isShed);
-    this.#live.countRequest(latency, isError, isShed);
-    this.#pointAt(at).countRequest(latency, isError, isShed);
+  countRequest(step: StepTally, name: string, at: Micros, latency: Micros, ending: RequestEnding): void {
+    if (this.#isMix) step.partOf(name).countRequest(latency, ending);
+    step.countRequest(latency, ending);
+    this.#live.countRequest(latency, ending);
+    this.#pointAt(at).countRequest(latency, ending);
   }
 
   /** `reason`: why a request got no connection. */

@@ -1,6 +1,8 @@
 /** The tally of one step of a load. It also sees whether the service keeps up, and whether the generator does. */
+
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStep } from "../report/load-report.ts";
+import { newHistogram, recordLatency } from "./histogram.ts";
 import { Tally } from "./tally.ts";
 
 /** The backlog may grow by this share of the operations, or by a few, before the service counts as behind. */
@@ -14,7 +16,7 @@ export class StepTally extends Tally {
   readonly kind: LoadStep["kind"];
   readonly from: Micros;
   until: Micros;
-  readonly #lateness = new Tally(2);
+  readonly #lateness = newHistogram(2);
   /** The smallest backlog in each fifth of the step. After a short pause of the service it is small again. */
   readonly #backlogs = Array.from({ length: FIFTHS }, () => Infinity);
   readonly #starts = Array.from({ length: FIFTHS }, () => 0);
@@ -35,7 +37,7 @@ export class StepTally extends Tally {
   }
 
   countLateness(late: Micros): void {
-    this.#lateness.countRequest(late, false, false);
+    recordLatency(this.#lateness, late);
   }
 
   /** `began`: the start of the load. */
@@ -44,7 +46,7 @@ export class StepTally extends Tally {
       ...this.figures((this.from - began) / 1000, (this.until - this.from) / 1000),
       kind: this.kind,
       keepsUp: this.#keepsUp(),
-      lateMicros: this.#lateness.latencyAt(99),
+      lateMicros: this.#lateness.getValueAtPercentile(99),
     };
   }
 

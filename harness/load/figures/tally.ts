@@ -7,6 +7,13 @@ import { type Digits, newHistogram, recordLatency } from "./histogram.ts";
 
 const COUNTS = ["operations", "notStarted", "completed", "requests", "shed", "errors"] as const;
 
+export interface RequestEnding {
+  readonly isSuccess: boolean;
+  /** A conflict or a refused mismatch is neither an error nor a success. */
+  readonly isError: boolean;
+  readonly isShed: boolean;
+}
+
 export class Tally {
   operations = 0;
   notStarted = 0;
@@ -16,11 +23,16 @@ export class Tally {
   errors = 0;
   failedSetups = 0;
   readonly #latencies: Histogram;
+  /** Fast refusals lower the median of all requests, so the two kinds are also kept apart. */
+  readonly #successes: Histogram;
+  readonly #refusals: Histogram;
   /** By operation, in a mix. */
   #parts: Map<string, Tally> | null = null;
 
   constructor(digits: Digits = 3) {
     this.#latencies = newHistogram(digits);
+    this.#successes = newHistogram(digits);
+    this.#refusals = newHistogram(digits);
   }
 
   /** The sum of figures that were reported before. */
@@ -44,15 +56,18 @@ export class Tally {
     return part;
   }
 
-  countRequest(latency: Micros, isError: boolean, isShed: boolean): void {
+  countRequest(latency: Micros, { isSuccess, isError, isShed }: RequestEnding): void {
     this.requests += 1;
     if (isError) this.errors += 1;
     if (isShed) this.shed += 1;
     recordLatency(this.#latencies, latency);
+    recordLatency(isSuccess ? this.#successes : this.#refusals, latency);
   }
 
   add(other: Tally): void {
     this.#add(other, other.#latencies);
+    this.#successes.add(other.#successes);
+    this.#refusals.add(other.#refusals);
     for (const [name, part] of other.#parts ?? []) this.partOf(name).add(part);
   }
 
@@ -73,7 +88,6 @@ export class Tally {
   figures(atMs: number, durationMs: number): LoadFigures {
     const { operations, notStarted, completed, requests, shed, errors } = this;
     const rateOf = (count: number): number => (durationMs > 0 ? Math.round((count * 100_000) / durationMs) / 100 : 0);
-    const [p50 = 0, p90 = 0, p99 = 0, p999 = 0, max = 0] = [50, 90, 99, 99.9, 100].map((one) => this.latencyAt(one));
     return {
       atMs: Math.round(atMs),
       durationMs: Math.round(durationMs),
@@ -86,8 +100,10 @@ export class Tally {
       offeredRate: rateOf(operations + notStarted),
       achievedRate: rateOf(completed),
       requestRate: rateOf(requests),
-      latencyMicros: requests === 0 ? null : { p50, p90, p99, "p99.9": p999, max },
+      latencyMicros: requests === 0 ? null : percentilesOf(this.#latencies),
       histogram: encodeIntoCompressedBase64(this.#latencies),
+      ...(this.#successes.totalCount > 0 && { successes: latenciesOf(this.#successes) }),
+      ...(this.#refusals.totalCount > 0 && { refusals: latenciesOf(this.#refusals) }),
       ...(this.failedSetups > 0 && { failedSetups: this.failedSetups }),
       ...(this.#parts && {
         byOperation: Object.fromEntries([...this.#parts].map(([name, part]) => [name, part.figures(atMs, durationMs)])),
@@ -96,7 +112,10 @@ export class Tally {
   }
 
   #addReported(figures: LoadFigures): void {
-    this.#add(figures, decodeFromCompressedBase64(figures.histogram, 32, false));
+    const decoded = ({ histogram }: { histogram: string }) => decodeFromCompressedBase64(histogram, 32, false);
+    this.#add(figures, decoded(figures));
+    if (figures.successes) this.#successes.add(decoded(figures.successes));
+    if (figures.refusals) this.#refusals.add(decoded(figures.refusals));
   }
 
   #add(counts: Pick<LoadFigures, (typeof COUNTS)[number] | "failedSetups">, latencies: Histogram): void {
@@ -104,4 +123,17 @@ export class Tally {
     for (const name of COUNTS) this[name] += counts[name];
     this.#latencies.add(latencies);
   }
+}
+
+function latenciesOf(histogram: Histogram) {
+  return {
+    requests: histogram.totalCount,
+    latencyMicros: percentilesOf(histogram),
+    histogram: encodeIntoCompressedBase64(histogram),
+  };
+}
+
+function percentilesOf(histogram: Histogram) {
+  const at = (percent: number): Micros => histogram.getValueAtPercentile(percent);
+  return { p50: at(50), p90: at(90), p99: at(99), "p99.9": at(99.9), max: at(100) };
 }

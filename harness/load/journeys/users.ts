@@ -211,8 +211,13 @@ export class Users implements LoadClients {
     const [isError, wasShed] = [hasFailed || (is === "refused" && !isOfRepeat), hasFailed && isShed(outcome)];
     probe?.(!hasFailed, at - from);
     if (tally === null || is === "unsent") return answer;
-    meter.countRequest(tally, step.route, at, at - from, isError, wasShed);
-    tally.partOf(step.route).countRequest(at - from, isError, wasShed);
+    const ending = {
+      isError,
+      isShed: wasShed,
+      isSuccess: !isError && (is === "recorded" || (status > 0 && status < 400)),
+    };
+    meter.countRequest(tally, step.route, at, at - from, ending);
+    tally.partOf(step.route).countRequest(at - from, ending);
     return answer;
   }
 }

@@ -20,10 +20,10 @@ test("a busy port is an error, and a scrape adds up the steps so far", async () 
   const meter = new Meter();
   server.measures = { meter, operations: ['a"b'], judge: { progress: { duplicated: 2, hasViolations: true } } };
   const [first, second] = [meter.begin("rate", 0, 1_000), meter.begin("rate", 1_000_000, 1_000)];
-  first.countRequest(1_000, false, false);
-  second.countRequest(1_001, false, false);
+  first.countRequest(1_000, { isSuccess: true, isError: false, isShed: false });
+  second.countRequest(1_001, { isSuccess: true, isError: false, isShed: false });
   expect(await scrape()).toContain('idemproof_load_request_duration_seconds_count{operation="a\\"b"} 2');
-  first.countRequest(20_000_000, true, true);
+  first.countRequest(20_000_000, { isSuccess: false, isError: true, isShed: true });
   expect(await scrape()).toEqual(
     expect.arrayContaining([
       'idemproof_load_requests_total{operation="a\\"b"} 3',
@@ -40,7 +40,11 @@ test("a busy port is an error, and a scrape adds up the steps so far", async () 
 
 test("each operation of a mix has its own series, from zero", async () => {
   const meter = new Meter(true);
-  meter.countRequest(meter.begin("rate", 0, 1_000), "order", 0, 1_000, false, false);
+  meter.countRequest(meter.begin("rate", 0, 1_000), "order", 0, 1_000, {
+    isSuccess: true,
+    isError: false,
+    isShed: false,
+  });
   const judge = { progress: { duplicated: 0, hasViolations: false } };
   const text = await registryOf({ meter, operations: ["order", "refund"], judge }).metrics();
   expect(text).toContain('_requests_total{operation="order"} 1\nidemproof_load_requests_total{operation="refund"} 0');

@@ -2,6 +2,7 @@
  * The requests of a load or a bench at a service with `--url` or `--rate-limit`. They have a sender of their own, so they
  * are counted here. The meter has the first requests and the pages of a list, and both share one bound.
  */
+
 import { onceFor } from "../../core/once-for.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { Spending } from "../../model/run/spending.ts";
@@ -10,10 +11,11 @@ import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { Remote } from "../../model/target/remote.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { idIn, idPointers, listedOf } from "../../runner/remote/created.ts";
+import { idIn, idPointers, listedOf, mayHideObject, spendingAt } from "../../runner/remote/created.ts";
 import { type Meter, meterOf } from "../../runner/remote/meter.ts";
 import type { Ticket } from "../../runner/remote/pace.ts";
 import { IDS_MAX } from "../report/spent-words.ts";
+import { TrafficLimit } from "./traffic-limit.ts";
 
 /** Without `Retry-After`, the pause doubles until a request is served. A limit of one minute ends within the longest. */
 const PAUSE_MS = { least: 1_000, most: 65_000 };
@@ -21,15 +23,18 @@ const PAUSE_MS = { least: 1_000, most: 65_000 };
 export class Allowance {
   /** The service has asked for a longer pause than a measurement can wait. */
   isBlocked = false;
+  readonly limit: TrafficLimit;
   readonly #meter: Meter;
   readonly #ids = new Set<string>();
   #idOf: ((outcome: Outcome) => string) | undefined;
   #writes = 0;
   #throttled = 0;
+  #isUncertain = false;
   #pause = { ms: 0, from: 0 };
 
   constructor(meter: Meter) {
     this.#meter = meter;
+    this.limit = new TrafficLimit(meter);
   }
 
   get remote(): Remote {
@@ -58,7 +63,8 @@ export class Allowance {
 
   /** A 429 holds back all that wait for their turn. */
   land(outcome: Outcome, ticket?: Ticket): void {
-    const isRefused = isThrottled(outcome);
+    const isRefused = isThrottled(outcome) || this.#meter.limits.has(outcome);
+    this.#isUncertain ||= !isRefused && mayHideObject(outcome);
     if (ticket) Object.assign(ticket, { endedAt: performance.now(), isRefused });
     if (isRefused) this.#slowDown(outcome, ticket);
     else {
@@ -83,12 +89,12 @@ export class Allowance {
   }
 
   spent(secrets: readonly string[]): Spending {
-    const { writes, reads, throttled } = this.#meter.counts;
+    const { writes, throttled, ...others } = spendingAt(this.#meter, this.#isUncertain);
     for (const { outcome } of this.#meter.writes) if (outcome) this.#noteId(outcome);
     const ids = [...new Set([...this.#ids, ...listedOf(this.#meter).ids])].filter(Boolean);
     return {
       writes: writes + this.#writes,
-      reads,
+      ...others,
       throttled: throttled + this.#throttled,
       ...(this.remote.isDirect && { created: ids.map((id) => redacted(id, secrets)) }),
     };

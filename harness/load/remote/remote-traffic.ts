@@ -1,6 +1,7 @@
 /** Keeps the traffic of a load within its allowance, and says what a rate limit or the cap has done to it. */
 import { counted } from "../../core/counted.ts";
-import { type Outcome, type Responded, sameBody } from "../../model/target/operation.ts";
+import { sameSteadyBody } from "../../model/run/response-values.ts";
+import type { Outcome, Responded } from "../../model/target/operation.ts";
 import type { Ticket } from "../../runner/remote/pace.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import { type Allowance, isThrottled } from "./allowance.ts";
@@ -19,10 +20,11 @@ interface Landing {
   /** No other request has used its key, so its 429 cannot mean a duplicate in flight. */
   readonly isAlone: boolean;
   readonly isSuccess: boolean;
+  readonly volatile: readonly string[] | undefined;
 }
 
 export class RemoteTraffic {
-  /** Each replay had the bytes of its first response. Undefined: there was no replay. */
+  /** Each replay had the bytes of its first response, apart from volatile fields. Undefined: there was no replay. */
   areReplaysVerbatim: boolean | undefined;
   readonly allowance: Allowance;
   readonly #end = new AbortController();
@@ -59,10 +61,10 @@ export class RemoteTraffic {
     return this.allowance.turn(this.#signal);
   }
 
-  land(outcome: Outcome, log: KeyLog, { ticket, isAlone, isSuccess }: Landing): void {
+  land(outcome: Outcome, log: KeyLog, { ticket, isAlone, isSuccess, volatile }: Landing): void {
     if (isSuccess && outcome.kind === "responded") {
       if (log.success && this.areReplaysVerbatim !== false)
-        this.areReplaysVerbatim = sameBody(log.success.body, outcome.body);
+        this.areReplaysVerbatim = sameSteadyBody(log.success.body, outcome.body, volatile);
       log.success ??= outcome;
     }
     this.allowance.land(outcome, ticket);
@@ -95,7 +97,7 @@ export class RemoteTraffic {
   }
 
   get notes(): readonly string[] {
-    const throttled = `${counted(this.#throttled, "request")} of the traffic got 429`;
+    const throttled = `${counted(this.#throttled, "request")} of the traffic got 429 or other throttling`;
     return [
       this.#isCapped && "the traffic ended early, at its bound of objects: --max-objects allows more",
       this.#hasMetLimit && `the load went beyond the rate limit: ${throttled}. They count as shed, and are no harm`,

@@ -1,7 +1,7 @@
 /** The tables and sentences of a load that the terminal and Markdown share. */
 
 import type { Disruption, LoadFigures, LoadReport, LoadStep } from "./load-report.ts";
-import { isDuring } from "./load-steps.ts";
+import { isDuring, latenciesApart } from "./load-steps.ts";
 import { countText, percentText, rateText, timeText } from "./load-words.ts";
 
 /** A longer table shows only the steps that decide. */
@@ -32,8 +32,8 @@ export function stepTable(report: LoadReport): readonly (readonly string[])[] {
   };
   return [
     ["", ...FIGURES_HEAD, ""],
-    ...steps.filter(isShown).map((step) => [nameOf(step), ...cellsOf(step), heldText(step)]),
-    ...(load.mode === "stages" && steps.length > 1 ? [["total", ...cellsOf(total), ""]] : []),
+    ...steps.filter(isShown).flatMap((step) => rowsOf(nameOf(step), step, heldText(step))),
+    ...(load.mode === "stages" && steps.length > 1 ? rowsOf("total", total, "") : []),
   ];
 }
 
@@ -41,7 +41,7 @@ export function stepTable(report: LoadReport): readonly (readonly string[])[] {
 export function operationTable({ figures, load }: LoadReport): readonly (readonly string[])[] {
   const rows = Object.keys(load.shares ?? {}).flatMap((name) => {
     const own = figures.byOperation?.[name];
-    return own === undefined ? [] : [[name, ...cellsOf(own), failedSetupsText(own)]];
+    return own === undefined ? [] : rowsOf(name, own, failedSetupsText(own));
   });
   return rows.length === 0 ? [] : [[load.isOfJourneys ? "route" : "operation", ...FIGURES_HEAD, ""], ...rows];
 }
@@ -54,6 +54,14 @@ function nameOf({ kind, atMs, durationMs }: LoadStep): string {
   return kind === "rate"
     ? `${Math.round(atMs / 1000)} to ${Math.round((atMs + durationMs) / 1000)} s`
     : kind.replace("-", " ");
+}
+
+function rowsOf(name: string, figures: LoadFigures, remark: string): string[][] {
+  const parts = latenciesApart(figures).map(({ label, requests, latencyMicros: { p50, p99 } }) => {
+    const rate = rateText((figures.requestRate * requests) / figures.requests);
+    return [`  ${label}`, "", "", rate, timeText(p50), timeText(p99), "", "", ""];
+  });
+  return [[name, ...cellsOf(figures), remark], ...parts];
 }
 
 function cellsOf({

@@ -18,6 +18,9 @@ const percentiles = z.strictObject({
   max: z.number(),
 });
 
+/** The latencies of one kind of request. */
+const latencies = z.strictObject({ requests: z.int(), latencyMicros: percentiles, histogram: z.string() });
+
 const counts = z.strictObject({
   /** From the start of the load. */
   atMs: z.number(),
@@ -43,6 +46,10 @@ const counts = z.strictObject({
   latencyMicros: percentiles.nullable(),
   /** HdrHistogram, V2, compressed, base64; microseconds. */
   histogram: z.string(),
+  /** The requests that succeeded, with replays. Left out if there was none, and by older releases. */
+  successes: latencies.optional(),
+  /** The same for all others: shed requests, timeouts, errors, conflicts, and refused mismatches. */
+  refusals: latencies.optional(),
   /** Operations that sent no request, because their setup failed. Left out: none. */
   failedSetups: z.int().optional(),
 });

@@ -1,5 +1,5 @@
 /** What the result, the terminal, and the page of a load all ask about its steps. */
-import type { LoadReport, LoadStep, LoadViolation } from "./load-report.ts";
+import type { LoadFigures, LoadReport, LoadStep, LoadViolation } from "./load-report.ts";
 
 /** The generator fell behind in this step. */
 export function isLate({ lateMicros, notStarted }: LoadStep, { load }: Pick<LoadReport, "load">): boolean {
@@ -19,4 +19,16 @@ export function isOfSums({ rule }: LoadViolation, { load }: Pick<LoadReport, "lo
 /** What a rate counts. */
 export function nounOf({ isOfJourneys }: LoadReport["load"]): string {
   return isOfJourneys ? "journey" : "operation";
+}
+
+/** From this share of errors on, the latency of all requests no longer describes the successes. */
+const SPLIT_FROM_SHARE = 0.01;
+
+/** The latencies of the successes and of the other requests, each with its label. Empty if few requests failed. */
+export function latenciesApart({ successes, refusals, errors, requests }: LoadFigures) {
+  if (successes === undefined || refusals === undefined || errors < SPLIT_FROM_SHARE * requests) return [];
+  return [
+    { label: "successes", ...successes },
+    { label: "refusals, timeouts", ...refusals },
+  ];
 }

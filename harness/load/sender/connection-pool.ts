@@ -1,4 +1,5 @@
 /** All connections to one target URL. Opens another one whenever a request finds none free. */
+import { additionsFor } from "../../burst/access.ts";
 import { joinPath } from "../../burst/connection.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { Connection, type ConnectionOwner } from "./connection.ts";
@@ -9,7 +10,7 @@ import type { Sockets } from "./sockets.ts";
 export class ConnectionPool implements ConnectionOwner, Disposable {
   readonly #base: URL;
   readonly #path: string;
-  readonly #host: string;
+  readonly #defaults: readonly (readonly [string, string])[];
   readonly #sockets: Sockets;
   readonly #open = new Set<Connection>();
   /** The connection used last is used next: a few stay warm, and the others may go cold. */
@@ -22,14 +23,15 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   constructor(base: URL, sockets: Sockets) {
     this.#sockets = sockets;
     this.#base = base;
-    this.#path = joinPath(base, "");
-    this.#host = base.host;
+    const { prefix, headers } = additionsFor(base);
+    this.#path = prefix + joinPath(base, "");
+    this.#defaults = Object.entries({ host: base.host, ...headers });
   }
 
   send(request: LoadRequest, timeoutMs: number): Promise<Outcome> {
     let text: string | Buffer;
     try {
-      text = requestText(request, this.#path + request.path, this.#host);
+      text = requestText(request, this.#path + request.path, this.#defaults);
     } catch (error) {
       return Promise.resolve({ kind: "refused", reason: error instanceof Error ? error.message : String(error) });
     }

@@ -14,6 +14,8 @@ const LATENCIES_MIN = 6;
 const TRIAL_MS_MAX = 20_000;
 const OVERLOAD = { factor: 2, msMin: 6_000, timeouts: 3 };
 const RECOVERY_SHARE = 1 / 4;
+/** The traffic goes on for this long after the recovery, so that the charts have whole points that show it. */
+const RECOVERED_MS = 4_000;
 const FAULTS = { share: 1 / 2, durationMs: 60_000 };
 
 /** `usualMs`: the latency of the idle service. */
@@ -49,7 +51,8 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
   if (signal.aborted) return;
   const watch = new RecoveryWatch(until, latencyLimitOf(plan.thresholds));
   meter.recovery = watch;
-  const isOver = (): boolean => watch.recoveredAfterMs(stage.now()) !== null;
+  const isOver = (): boolean =>
+    (stage.now() - until) / 1000 >= (watch.recoveredAfterMs(stage.now()) ?? Infinity) + RECOVERED_MS;
   await runOpenStep(load, { ...flat("recovery", rate * RECOVERY_SHARE, IDLE_WITHIN_MS), isOver });
   const recoveryMs = watch.recoveredAfterMs(stage.now());
   load.disruptions.push({

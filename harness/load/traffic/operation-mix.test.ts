@@ -71,7 +71,11 @@ describe("the figures of a mix", () => {
     for (let count = 0; count < 100; count += 1) {
       const name = count === 0 ? "capture" : "order";
       meter.countStart(step, name, count);
-      meter.countRequest(step, name, count, (count === 0 ? captureMs : 10) * 1000, false, false);
+      meter.countRequest(step, name, count, (count === 0 ? captureMs : 10) * 1000, {
+        isSuccess: true,
+        isError: false,
+        isShed: false,
+      });
       meter.countSuccess(name, count);
     }
     return step.measured(0);

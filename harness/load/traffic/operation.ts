@@ -181,8 +181,10 @@ export class Operation {
     }
     meter.inFlight -= 1;
     const at = stage.now();
+    if (remote) outcome = await remote.allowance.limit.marked(outcome, this.#sent === 1 && this.step !== null);
+    const { volatile } = measured.target.contract.replay;
     let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
-    remote?.land(outcome, this.log, { ticket, isAlone: this.#sent === 1, isSuccess: result === "success" });
+    remote?.land(outcome, this.log, { ticket, isAlone: this.#sent === 1, isSuccess: result === "success", volatile });
     if (attemptId !== "") {
       remote?.allowance.keep(attempt ?? text, outcome, at - from);
       const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
@@ -227,7 +229,11 @@ export class Operation {
     const { name } = this.mixed;
     if (this.step !== null && result !== "aborted") {
       const isError = result === "shed" || result === "failed" || (result === "refused" && kind !== "mismatch");
-      meter.countRequest(this.step, name, at, latency, isError, result === "shed");
+      meter.countRequest(this.step, name, at, latency, {
+        isError,
+        isShed: result === "shed",
+        isSuccess: result === "success",
+      });
       if (outcome.kind === "responded" ? meantStatus(outcome) >= 500 : outcome.kind !== "refused") meter.uncertain += 1;
       if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
     }

@@ -29,6 +29,9 @@ const source = z.discriminatedUnion("kind", [
     effects: z.string().optional(),
     rateLimit: z.string().optional(),
     maxObjects: z.int().optional(),
+    volatile: z.array(z.string()).optional(),
+    /** The options of `--curl` for TLS, proxies, and redirects, without their passwords. */
+    connection: z.array(z.strictObject({ name: z.string(), value: z.string() })).optional(),
     /** The request has its key in another place than the contract. */
     placesKey: z.literal(true).optional(),
     /** If that place is a header: its line for `--header`. */

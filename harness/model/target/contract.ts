@@ -100,6 +100,10 @@ const replay = z
     statuses: statuses.describe(
       'Statuses that a replay may have instead of the first response\'s. They count as a success, so name the error code of a refusal that means "already done": `{ status: 409, pointer: /code, value: already_done }`',
     ),
+    volatile: z
+      .array(z.string().regex(/^\//, "a JSON pointer such as /trace_id"))
+      .optional()
+      .describe("Fields of the body that may differ in each replay, such as `/trace_id`. They are never compared"),
     headers: headerNames.describe("Headers of the first response that every replay repeats"),
     marker: z
       .union([z.null(), z.strictObject({ header: z.string(), value: z.string() })])
@@ -312,7 +316,7 @@ export function matches(pattern: ResponsePattern, outcome: Responded): boolean {
 
 /** The code of an error inside a 200 can stand for a status. */
 function hasStatus(outcome: Responded, status: number): boolean {
-  if (status === outcome.status) return true;
+  if (status === outcome.status) return !outcome.isThrottled;
   const inner = status < 400 ? null : innerErrorOf(outcome);
   return inner?.status === status && inner.code !== null;
 }

@@ -9,6 +9,7 @@ type Json = Readonly<Record<string, unknown>>;
 interface Response {
   readonly status: number;
   readonly body: { readonly text: string };
+  readonly isThrottled?: true;
 }
 
 export interface InnerError {
@@ -19,6 +20,7 @@ export interface InnerError {
 }
 
 const REFUSAL: InnerError = { status: 400, code: null };
+const THROTTLING: InnerError = { status: 429, code: "throttling" };
 
 /**
  * The codes of Apollo, Yoga, Spring, Hasura, Shopify, gRPC, and JSON-RPC (its section 5.1), without case and separators.
@@ -60,7 +62,8 @@ export function meantStatus(response: Response): number {
 }
 
 /** Null: the status is not that of a success, or the body has a result. */
-export function innerErrorOf({ status, body }: Response): InnerError | null {
+export function innerErrorOf({ status, body, isThrottled }: Response): InnerError | null {
+  if (isThrottled) return THROTTLING;
   if (status < 200 || status > 299 || !MAY_HAVE_ERROR.test(body.text)) return null;
   const document = parseJson(body.text);
   if (!isMap(document)) return null;

@@ -125,6 +125,8 @@ export interface Body {
   readonly text: string;
   readonly bytes: number;
   readonly digest?: string;
+  /** Of long JSON: the whole document, with a hash for each long part. Left out by older releases. */
+  readonly outline?: string;
 }
 
 export type IndeterminateReason =
@@ -151,6 +153,8 @@ export type Outcome =
       readonly body: Body;
       /** Only for a command. `status` is then 200 or 500, and `body` is the end of its output. */
       readonly exitCode?: number;
+      /** Only in a load or a bench: a rate limit has sent it, although its status is not 429. */
+      readonly isThrottled?: true;
     }
   /** Proved not executed, because there was no connection. */
   | { readonly kind: "refused"; readonly reason: string }

@@ -14,6 +14,8 @@ export interface Remote {
   readonly isDirect?: true;
   /** `--effects`, such as `GET /v1/charges`. The first requests turn it into `effects`. */
   readonly list?: string;
+  /** The curl command has `-L`. */
+  readonly followsRedirects?: true;
   /** `--outcome` was left out, so the first requests find it. */
   readonly findsOutcome?: true;
 }

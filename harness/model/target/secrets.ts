@@ -267,13 +267,18 @@ export function redactedOutcome(
   pointers: readonly string[] = [],
 ): Outcome {
   if (outcome.kind !== "responded") return outcome;
+  const outline = outcome.body.outline && redacted(withHashesAt(outcome.body.outline, pointers), secrets);
   const text = redacted(withHashesAt(outcome.body.text, pointers), secrets);
   // A load checks every response. One search in all its values costs less than one in each.
   const values = Object.values(outcome.headers).join("\n");
-  const isClean = text === outcome.body.text && redacted(values, secrets) === values;
+  const isClean = !outline && text === outcome.body.text && redacted(values, secrets) === values;
   if (isClean && !("set-cookie" in outcome.headers)) return outcome;
   const headers = Object.entries(outcome.headers).map(
     ([name, value]) => [name, redactedHeader(name, value, secrets)] as const,
   );
-  return { ...outcome, headers: Object.fromEntries(headers), body: { ...outcome.body, text } };
+  return {
+    ...outcome,
+    headers: Object.fromEntries(headers),
+    body: { ...outcome.body, text, ...(outline && { outline }) },
+  };
 }

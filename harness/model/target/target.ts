@@ -217,6 +217,8 @@ export interface Target {
   readonly acceptsUnreplayed?: boolean;
   /** Only for a service that was running already. */
   readonly remote?: Remote;
+  /** Only with `--url`: the first repeat got the body of its first response, apart from volatile fields. */
+  readonly hasEqualReplays?: boolean;
   /** The rows of `data`. `file` has the values of the first. */
   readonly rows?: Rows;
   /** Where `effects`, `totals`, `records`, and each `rules.NAME` stand, such as `target.yaml:27`. Left out without a file. */

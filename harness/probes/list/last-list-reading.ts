@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { Extent } from "../http.ts";
+import { spansRun } from "./list-end.ts";
 import { LAG_MS_MAX, type PagedList } from "./paged-list.ts";
 
 const PAUSE_MS = 1_000;
@@ -21,11 +22,13 @@ export async function lastListReading(list: PagedList, reader: Reader): Promise<
     const there = new Set(effects?.map(({ operation }) => operation));
     return markers.some((marker) => !there.has(marker));
   };
+  const from = performance.now();
   await sleep(list.lagMs, undefined, { signal });
   let last = await read("unannounced");
   const end = performance.now() + LAG_MS_MAX;
   for (let [turn, isQuiet] = [1, false]; !isQuiet; turn += 1) {
     await sleep(Math.max(turn * PAUSE_MS, list.lagMs), undefined, { signal });
+    list.watchedMs = Math.round(performance.now() - from);
     const now = await read("announced");
     const grows = countOf(now) > countOf(last);
     if (countOf(now) >= countOf(last) || isWhole(now)) last = now;
@@ -35,9 +38,10 @@ export async function lastListReading(list: PagedList, reader: Reader): Promise<
   }
   if (last.failure !== null || !lacks(last)) return { ...last, quiet: last.failure === null };
   const whole = await read("whole");
-  // A list that never shows its end may be cut off, unless it has the newest object.
-  const mayBeCut = !list.walker.showsEnd && lacks(whole, acknowledged.slice(-1));
-  const cut = `${list.walker.source.line} lacks the newest objects, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
+  const listed = whole.effects?.map(({ operation }) => operation) ?? [];
+  const isCovered = list.end === "proven" || (list.end === "silent" && spansRun(listed, acknowledged));
+  const mayBeCut = lacks(whole) && !isCovered;
+  const cut = `${list.walker.source.line} lacks objects of this run, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
   const partial = whole.failure ?? whole.partial ?? (mayBeCut ? cut : undefined);
   return { ...(countOf(whole) >= countOf(last) ? whole : last), quiet: true, ...(partial && { partial }) };
 }

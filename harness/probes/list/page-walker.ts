@@ -1,8 +1,10 @@
 /** Goes from one page of a list to the next, and finds the way by experiment. */
 
+import { isDeeperThan, JSON_DEPTH_MAX } from "../../core/depth.ts";
 import { parseJson, parseJsonWithIds, valueAt } from "../../core/json.ts";
+import { leavesOf } from "../../core/leaves.ts";
 import { excerpt, type Responded } from "../../model/target/operation.ts";
-import { hasMore, nextLinkOf, type Page, pageOf } from "./page.ts";
+import { hasMore, ID_NAME, nextLinkOf, type Page, pageOf } from "./page.ts";
 import { linkPager, type Pager, pagersFor } from "./pagers.ts";
 
 export interface ListSource {
@@ -24,8 +26,6 @@ export class PageWalker {
   readonly source: ListSource;
   rowsAt: string | undefined;
   idAt: string | undefined;
-  /** It has shown a second page, or has said that there is none. */
-  showsEnd = false;
   #pager: Pager | undefined;
   #rowsMax = 0;
   /** The last page for which no way was found. A list that announced no further page may get one later. */
@@ -39,6 +39,13 @@ export class PageWalker {
 
   /** Equal for a row that comes again on another page. */
   readonly identityOf = (row: unknown): string => JSON.stringify(valueAt(row, this.idAt ?? "/id") ?? row);
+
+  /** Recognises the rows of this page in a later reading, also while their id is unknown and they show the time. */
+  recogniserFor({ rows }: Pick<Page, "rows">): (row: unknown) => string {
+    const idsOf = (row: unknown) => JSON.stringify(leavesOf(row).filter(({ pointer }) => ID_NAME.test(pointer)));
+    if (valueAt(rows[0], this.idAt ?? "/id") !== undefined) return this.identityOf;
+    return new Set([{}, ...rows].map(idsOf)).size > rows.length ? idsOf : this.identityOf;
+  }
 
   async page(path: string): Promise<Page> {
     return this.#pageIn(path, await this.source.get(path));
@@ -79,7 +86,6 @@ export class PageWalker {
     const byLink = linkPager(this.source.base);
     if (byLink(page) !== undefined) this.#pager ??= byLink;
     if ((more ?? guesses) && page.rows.length > 0) this.#pager ??= await this.#findPager(page);
-    this.showsEnd ||= more === false || this.#pager !== undefined;
     return (more ?? page.rows.length > 0) ? this.#pager?.(page) : undefined;
   }
 
@@ -94,14 +100,17 @@ export class PageWalker {
       if (next === undefined || !this.#follows(next, page)) continue;
       // The control: a list that ignores the parameter may have got a page of new rows meanwhile.
       const fresh = await this.page(page.path);
-      if (this.#follows(await this.page(path), fresh)) return pager;
+      if (!this.#follows(await this.page(path), fresh)) continue;
+      // If the rows change with each reading, even the same page seems to be the next one.
+      if (!this.#follows(fresh, page) || !this.#follows(await this.page(page.path), fresh)) return pager;
     }
     this.#triedOn = page;
     return undefined;
   }
 
   #follows(next: Page, { rows }: Page): boolean {
-    const [before, after] = [rows.map(this.identityOf), next.rows.map(this.identityOf)];
+    const nameOf = this.recogniserFor({ rows });
+    const [before, after] = [rows.map(nameOf), next.rows.map(nameOf)];
     const last = after.at(-1);
     // A page that has only gained new rows still has the first row of the earlier one.
     return last !== undefined && !before.includes(last) && !before.slice(0, 1).some((id) => after.includes(id));
@@ -122,6 +131,10 @@ export class PageWalker {
     const document = parseJsonWithIds(body.text);
     if (document === undefined)
       throw new Error(`${line} responded with ${excerpt(body.text) || "an empty body"}, expected JSON`);
+    if (isDeeperThan(document, JSON_DEPTH_MAX))
+      throw new Error(
+        `${line} responded with JSON that has more than ${JSON_DEPTH_MAX} levels, expected fewer: ask for fewer fields, or name another list`,
+      );
     return pageOf(path, document, headers, this.rowsAt);
   }
 }

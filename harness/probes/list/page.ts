@@ -60,7 +60,7 @@ export function hasMore(page: Page): boolean | undefined {
   if (flag) return flag.value === true;
   if (nextLinkOf(page) !== undefined) return true;
   const cursors = facts.filter(({ pointer }) =>
-    /next[_-]?(page)?[_-]?(cursor|token|offset|ur[il]|link)?$/i.test(pointer),
+    /next[_-]?(page)?[_-]?(cursor|(continuation[_-]?)?token|marker|offset|ur[il]|link)?$/i.test(pointer),
   );
   return cursors.length === 0 ? undefined : cursors.some(({ value }) => Boolean(value));
 }

@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
+import { endOf, type ListEnd } from "./list-end.ts";
 import { listsIn, type Page } from "./page.ts";
 import type { PageWalker } from "./page-walker.ts";
 import { nearEnd, widened } from "./shortcuts.ts";
@@ -31,6 +32,10 @@ export class PagedList {
   lagMs = 0;
   /** The first row of this run that was found. */
   firstRow: unknown;
+  /** What the last whole reading showed. */
+  end: ListEnd = "open";
+  /** How long the last reading waited for late rows. */
+  watchedMs: number | undefined;
   #path: string;
   #isWidened = false;
   #old: Page | undefined;
@@ -85,11 +90,15 @@ export class PagedList {
   /** Only this proves that a row is missing. The list may be in no order, so later readings are whole too. */
   async readWhole(): Promise<ListRows> {
     this.#grows = "anywhere";
-    return this.#withFirstRow(await rowsOn(this.walker.from(await this.walker.page(this.#path), true)));
+    const pages: Page[] = [];
+    const read = await rowsOn(this.walker.from(await this.walker.page(this.#path), true), pages);
+    this.end = endOf(pages);
+    return this.#withFirstRow(read);
   }
 
   #withFirstRow(read: ListRows): ListRows {
-    const { identityOf, source } = this.walker;
+    const { source } = this.walker;
+    const identityOf = this.walker.recogniserFor(read);
     if (this.firstRow === undefined || read.rows.map(identityOf).includes(identityOf(this.firstRow))) return read;
     const partial = `${source.line} no longer shows the first object of the run: ask for a larger page, such as with ?limit=1000`;
     return { partial, ...read };
@@ -158,8 +167,9 @@ export class PagedList {
   }
 
   #firstOldIn({ rows }: Page): number {
-    const old = new Set(this.#old?.rows.map(this.walker.identityOf));
-    return rows.findIndex((row) => old.has(this.walker.identityOf(row)));
+    const nameOf = this.walker.recogniserFor({ rows });
+    const old = new Set(this.#old?.rows.map(nameOf));
+    return rows.findIndex((row) => old.has(nameOf(row)));
   }
 
   async #widened(first: Page, guesses: boolean): Promise<Page> {
@@ -172,14 +182,13 @@ export class PagedList {
   }
 }
 
-/** Throws if not even one page can be read. */
-export async function rowsOn(pages: AsyncIterable<Page>): Promise<ListRows> {
-  const read: (readonly unknown[])[] = [];
+/** Throws if not even one page can be read. `read` collects the pages. */
+export async function rowsOn(pages: AsyncIterable<Page>, read: Page[] = []): Promise<ListRows> {
   try {
-    for await (const { rows } of pages) read.push(rows);
-    return { rows: read.flat() };
+    for await (const page of pages) read.push(page);
+    return { rows: read.flatMap(({ rows }) => rows) };
   } catch (error) {
     if (read.length === 0) throw error;
-    return { rows: read.flat(), partial: messageOf(error) };
+    return { rows: read.flatMap(({ rows }) => rows), partial: messageOf(error) };
   }
 }

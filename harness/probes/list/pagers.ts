@@ -108,5 +108,5 @@ function nameOf(pointer: string): string {
 /** `page_token` and `next_page_token` for the latter. */
 function namesFor(pointer: string): readonly string[] {
   const name = nameOf(pointer).replace(/^x-/, "");
-  return [name.replace(/^next[_-]?(.)/, (_, first: string) => first.toLowerCase()), name];
+  return [name.replace(/^next[_-]?(.)/, (_, first: string) => first.toLowerCase()).replace(/^Next(?=.)/, ""), name];
 }

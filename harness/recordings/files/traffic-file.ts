@@ -2,11 +2,11 @@
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { isDeeperThan } from "../../core/depth.ts";
 import { Failure } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { ranked } from "../../detect/sample.ts";
 import { mapOf } from "../../environment/openapi/document.ts";
-import { isDeeperThan } from "../../target-file/text/nesting.ts";
 import { decodedText } from "../../target-file/text/text-encoding.ts";
 import type { Recording } from "../recorded.ts";
 import { harRecording } from "./har.ts";

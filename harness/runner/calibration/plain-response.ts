@@ -1,8 +1,13 @@
 /** Checks the response to a plain request, and says what to change if it is not the expected one. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { unknownEncodingIn } from "../../burst/content-encoding.ts";
 import { Failure } from "../../core/fail.ts";
 import { excerpt, type Outcome } from "../../model/target/operation.ts";
+import { FIXED_VALUE_ADVICE } from "../remote/key-place-check.ts";
+import { isServed, statusOf } from "../remote/limit-refusals.ts";
+import { meterOf } from "../remote/meter.ts";
+import { redirectAdvice } from "../remote/redirect.ts";
 import type { Stage } from "../stage.ts";
 import { compensationHint } from "./failing-plain.ts";
 import { isSuccess, type Sent } from "./plain-request.ts";
@@ -21,12 +26,28 @@ export async function checkResponse(stage: Stage, what: string, sent: Sent, endp
   const words = `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}`;
   const status = outcome.kind === "responded" ? outcome.status : 0;
   const hint = status > 0 && status < 500 ? compensationHint(stage, attempt.endpoint, false) : "";
-  const guess = `; ${await advice(stage, outcome)}${hint}${requestLine(attempt)}`;
+  const guess = `; ${directAdvice(stage, sent) ?? (await advice(stage, outcome))}${hint}${requestLine(attempt)}`;
   throw new Failure("not-ready", (text) => `${words}${text}`, {
     service: { at: "request" },
     refusal: { status, shown: got, endpoint },
     guess,
   });
+}
+
+/** Only with `--url`. Undefined: the usual advice fits. */
+function directAdvice(stage: Stage, sent: Sent): string | undefined {
+  const meter = meterOf(stage.target);
+  if (!meter?.remote.isDirect) return undefined;
+  const { outcome, place } = sent;
+  const status = statusOf(outcome);
+  const hasWorked = meter.writes.some((write) => isServed(write.outcome));
+  if (hasWorked && status >= 400 && status < 500 && status !== 401)
+    return `it succeeded before with another key, so its body may work only once. ${FIXED_VALUE_ADVICE}`;
+  const reason = outcome.kind === "responded" ? outcome.body.text : outcome.reason;
+  const wantsCertificate = status > 0 ? /(SSL|client) certificate/i : /ALERT|^(closed|reset)$/;
+  if (place.startsWith("https:") && wantsCertificate.test(reason))
+    return "if the service needs a client certificate, use --curl with --cert and --key";
+  return redirectAdvice(stage, sent);
 }
 
 async function advice(stage: Stage, outcome: Outcome): Promise<string> {
@@ -44,8 +65,10 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
     const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
     return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;
   }
+  if (outcome.kind === "refused" && outcome.reason.includes("proxy"))
+    return "check the address and the password of the proxy, or add the host to NO_PROXY";
   if (outcome.kind === "refused" && /certificate|SELF_SIGNED|ISSUER|LEAF_SIGNATURE/i.test(outcome.reason)) {
-    return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";
+    return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed. --curl also takes --cacert and -k";
   }
   if (stage.target.file.start === undefined) return "is the service running there?";
   // The connections of a process close a moment before its exit is reported.

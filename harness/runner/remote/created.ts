@@ -4,9 +4,12 @@ import { parseJsonWithIds, valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { Spending } from "../../model/run/spending.ts";
+import { OF_AN_ATTEMPT } from "../../model/target/english-words.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { isSecretName, redacted } from "../../model/target/secrets.ts";
 import { ID_NAME } from "../../probes/list/page.ts";
+import type { PagedList } from "../../probes/list/paged-list.ts";
 import { textOf } from "../../probes/probe-rows.ts";
 import type { StageParts } from "../stage-parts.ts";
 import { type Meter, meterOf, type Write } from "./meter.ts";
@@ -20,6 +23,7 @@ const TIME = /^\d{4}-\d\d-\d\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
 export const ID_CHARACTERS_MIN = 8;
 
 interface Listed {
+  list?: PagedList;
   /** Where `shownBy` has the id. */
   idAt?: string;
   /** Of the rows of this run. */
@@ -37,7 +41,7 @@ function shownBy(outcome: Outcome | undefined): unknown {
     ?.replace(/\/?(\?.*)?$/s, "")
     .split("/")
     .at(-1);
-  return { body: parseJsonWithIds(outcome.body.text), headers: { location: { id } } };
+  return { body: parseJsonWithIds(outcome.body.outline ?? outcome.body.text), headers: { location: { id } } };
 }
 
 /** Empty: the response has none. */
@@ -46,7 +50,7 @@ export function idIn({ outcome }: Answered, pointer: string): string {
 }
 
 /** The values that differ between the successes of two operations, and that the service has made. The likeliest first. */
-export function idPointers(one: Answered, other: Answered): readonly string[] {
+export function idPointers(one: Answered, other: Answered, repeat?: Answered): readonly string[] {
   const { request, key, reference } = one.attempt;
   const isId = (pointer: string): boolean => {
     const text = idIn(one, pointer);
@@ -55,8 +59,11 @@ export function idPointers(one: Answered, other: Answered): readonly string[] {
     return ID_NAME.test(pointer) || (isOwn && !isSecretName(pointer, false));
   };
   const kinds = [/\/id$/i, ID_NAME, /^/];
+  // Only a repeat of the first operation shows which ids belong to one attempt. Without it, the name must do.
+  const isOfAttempt = (pointer: string): boolean =>
+    repeat && idIn(repeat, pointer) ? idIn(repeat, pointer) !== idIn(one, pointer) : OF_AN_ATTEMPT.test(pointer);
   const rankOf = (pointer: string): number =>
-    100 * (/request|trace/i.test(pointer) ? kinds.length : kinds.findIndex((kind) => kind.test(pointer))) +
+    100 * (kinds.findIndex((kind) => kind.test(pointer)) + (isOfAttempt(pointer) ? kinds.length : 0)) +
     pointer.split("/").length;
   const pointers = leavesOf(shownBy(one.outcome)).map(({ pointer }) => pointer);
   return pointers.filter(isId).sort((left, right) => rankOf(left) - rankOf(right));
@@ -67,7 +74,7 @@ export function recordSpending({ target, journal, now, secrets }: StageParts): S
   const meter = meterOf(target);
   if (meter === undefined) return undefined;
   const spending = {
-    ...meter.counts,
+    ...spendingAt(meter),
     ...(meter.remote.isDirect && { created: createdAt(meter).map((id) => redacted(id, secrets)) }),
     ...throttlingOf(meter).findings,
   };
@@ -75,10 +82,23 @@ export function recordSpending({ target, journal, now, secrets }: StageParts): S
   return spending;
 }
 
+/** What a run, a load, and a bench have in common. `isUncertain`: a request beside the meter may hide an object. */
+export function spendingAt(meter: Meter, isUncertain = false): Spending {
+  const watchedMs = listedOf(meter).list?.watchedMs;
+  const mayHaveMore =
+    isUncertain || meter.writes.some(({ outcome, ticket }) => !ticket.isRefused && mayHideObject(outcome));
+  return { ...meter.counts, ...(mayHaveMore && { mayHaveMore }), ...(watchedMs !== undefined && { watchedMs }) };
+}
+
+export function mayHideObject(outcome: Outcome | undefined): boolean {
+  return outcome?.kind === "responded" ? meantStatus(outcome) >= 500 : outcome?.kind !== "refused";
+}
+
 function createdAt(meter: Meter): readonly string[] {
   const successes = meter.writes.filter(({ outcome }) => shownBy(outcome) !== undefined);
   const [one] = successes;
   const other = successes.find(({ attempt }) => attempt.key !== one?.attempt.key);
-  const { idAt = one && other && idPointers(one, other)[0], ids } = listedOf(meter);
+  const repeat = successes.slice(1).find(({ attempt }) => attempt.key === one?.attempt.key);
+  const { idAt = one && other && idPointers(one, other, repeat)[0], ids } = listedOf(meter);
   return [...new Set([...(idAt ? successes.map((write) => idIn(write, idAt)) : []), ...ids])].filter(Boolean);
 }

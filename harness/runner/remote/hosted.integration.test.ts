@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -77,4 +78,33 @@ live("a contract that does not fit gets flags as advice, and no repeat", async (
   expect(text).toContain("that way, use --contract ietf-07");
   expect(text).toContain("other fields in --outcome");
   expect(text).not.toMatch(/did not help|a further request could exceed/);
+});
+
+live("a 403 that a fresh request gets only at speed is throttling, and a 503 for a duplicate is not", async () => {
+  const limited = await runAt({ limit: 6, bucket: 6, limitStatus: 403, oldRows: 0, latencyMs: 60 });
+  expect([limited.failed, limited.spent?.throttlesWith]).toEqual([[], [403]]);
+  const { spent, atOnce } = await runAt({ conflict: 503, latencyMs: 60 }, "--only", "duplicates-at-once");
+  expect([spent?.throttled, spent?.throttlesWith]).toEqual([0, undefined]);
+  expect(atOnce).not.toBe("undecided");
+});
+
+live("neutral accepts a replay with 409, unless the list shows a second object", async () => {
+  const respond = (body: object, isReplay: boolean) =>
+    isReplay ? { status: 409, body: { error: "created before" } } : { status: 201, body };
+  const [correct, broken] = await Promise.all([runAt({ respond }), runAt({ respond, defect: "always" })]);
+  expect(correct).toMatchObject({ verdict: "pass", spent: { watchedMs: expect.any(Number) } });
+  expect(broken.failed).toContain("at-most-one-effect");
+});
+
+live("a long replay may have a new trace id under any name, but no new id of its object", async () => {
+  const withNew = (name: string) => (body: object, isReplay: boolean) => ({
+    status: 201,
+    body: { terms: "x".repeat(20_000), ...body, ...((isReplay || name !== "id") && { [name]: randomUUID() }) },
+  });
+  const flags = ["--contract", "ietf-07", "--only", "retry-after-answer"];
+  const [traced, wrong] = await Promise.all(
+    ["ray_id", "id"].map((name) => runAt({ respond: withNew(name) }, ...flags)),
+  );
+  expect(traced?.verdict).toBe("pass");
+  expect(wrong?.failed).toContain("replay-is-identical");
 });

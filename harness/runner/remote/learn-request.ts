@@ -1,50 +1,86 @@
-/** Finds by experiment what the flags of `--url` leave out: the fields of the outcome, and how the list shows an object. */
+/** Finds by experiment what the flags of `--url` leave out: the fields of the outcome, the form of a replay, and how the list shows an object. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
+import { saysInProgress } from "../../model/target/retry-signal.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
 import { firstCallerOf, isSuccess, type Sent, sendPatiently } from "../calibration/plain-request.ts";
 import { checkResponse } from "../calibration/plain-response.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
+import { isReplayEqual, withAlreadyDone, withTraceIds } from "./first-repeat.ts";
+import { checkKeyPlace } from "./key-place-check.ts";
 import { type Lesson, learnList, type Send } from "./learn-list.ts";
+import { redirectedTarget } from "./redirect.ts";
 import { DECISIVE, ENDPOINT, outcomeCandidates, withField, withOperation } from "./request-fields.ts";
 
+/** With the name by which it can be sent again. */
+type Named = Sent & { readonly name: string };
 type Scalar = string | number | boolean;
 
+/** A smaller cap needs all its requests for the race. */
+const REPEATS_FROM_OBJECTS = 20;
+const REDIRECTS_MAX = 3;
+/** A service may store its response a moment after it has sent it. */
+const STORED_WITHIN_MS = 1_000;
+
 /** `isRun`: a load and a bench need no outcome. */
-export async function learnRequest(stage: Stage, opened: PagedList | undefined, isRun: boolean): Promise<Lesson> {
-  const { target } = stage;
-  const list = target.remote?.list === undefined ? undefined : opened;
-  const findsOutcome = isRun && target.remote?.findsOutcome && outcomeCandidates(target).length > 0;
-  if (!findsOutcome && list === undefined) return { target, notes: [] };
-  const successes: Sent[] = [];
-  const send: Send = async (changed, operation) => {
-    const builder = new AttemptBuilder({ ...stage, target: changed }, "experiment");
-    const sent = await sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller: firstCallerOf(stage) });
-    if (isSuccess(stage, sent)) successes.push(sent);
-    return sent;
-  };
-  const sendPlain = async (name: string): Promise<Sent> => {
-    const first = await send(target, name);
-    // The first request may reach a service that is still starting.
-    const sent = isSuccess(stage, first) ? first : await send(target, `${name}-again`);
-    await checkResponse(stage, "a plain request", sent, ENDPOINT);
-    return sent;
-  };
-  const plain = await sendPlain("plain");
-  const found = findsOutcome ? await withOutcome(stage, send, plain) : target;
-  const lesson = list
-    ? await learnList(
-        { stage: { ...stage, target: found }, list, send },
-        plain,
-        successes[1] ?? (await sendPlain("second")),
-      )
+export async function learnRequest(given: Stage, list: PagedList | undefined, isRun: boolean): Promise<Lesson> {
+  const { remote } = given.target;
+  if (!remote?.isDirect) return { target: given.target, notes: [] };
+  const send = senderOf(given);
+  const { stage, plain } = await firstSuccess(given, send);
+  const repeats = (remote.objectsMax ?? Infinity) >= REPEATS_FROM_OBJECTS;
+  const other = repeats || list ? await checked(stage, send, "second", await send(stage.target, "second")) : plain;
+  const sendAgain = ({ name }: Named): Promise<Sent> => senderOf(stage, true)(stage.target, name);
+  // The list must show one row for the first request, even if the service executes a repeat. So the second one is repeated.
+  const first = repeats ? { plain: other, repeat: await sendAgain(other), other: plain } : undefined;
+  if (first) await checkKeyPlace(stage, send, first);
+  const findsOutcome = isRun && remote.findsOutcome && outcomeCandidates(stage.target).length > 0;
+  const found = findsOutcome ? await withOutcome(stage, send, plain) : stage.target;
+  const listed = list
+    ? await learnList({ stage: { ...stage, target: found }, list, send }, plain, other)
     : { target: found, notes: [] };
-  const fields = findsOutcome ? Object.keys(lesson.target.file.operations[ENDPOINT]?.outcome ?? {}) : [];
-  const note = `found --outcome ${fields.join(",")} by experiment`;
-  return { ...lesson, notes: [...lesson.notes, ...(fields.length > 0 ? [note] : [])] };
+  const fields = findsOutcome ? Object.keys(listed.target.file.operations[ENDPOINT]?.outcome ?? {}) : [];
+  const notes = [...listed.notes, ...(fields.length > 0 ? [`found --outcome ${fields.join(",")} by experiment`] : [])];
+  if (first === undefined) return { ...listed, notes };
+  const done = await withAlreadyDone(listed.target, first, async () => {
+    await sleep(STORED_WITHIN_MS, undefined, { signal: stage.signal });
+    return sendAgain(plain);
+  });
+  const { target, notes: ofTraces } = withTraceIds(done.target, first, list?.firstRow);
+  return {
+    target: { ...target, hasEqualReplays: isReplayEqual(target, first) },
+    notes: [...notes, ...done.notes, ...ofTraces],
+  };
+}
+
+/** `isOnce`: it does not send the request again after a conflict. Each try costs a part of the cap. */
+function senderOf(stage: Stage, isOnce = false): Send {
+  return (target, operation) => {
+    const builder = new AttemptBuilder({ ...stage, target }, "experiment");
+    const isFinal = ({ outcome }: Sent) => isOnce || outcome.kind !== "responded" || !saysInProgress(outcome);
+    return sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller: firstCallerOf(stage) }, isFinal);
+  };
+}
+
+/** With the stage whose request needs no redirect. */
+async function firstSuccess(stage: Stage, send: Send, redirects = 0): Promise<{ stage: Stage; plain: Named }> {
+  const name = `plain${redirects || ""}`;
+  const sent = await send(stage.target, name);
+  const target = redirects < REDIRECTS_MAX ? redirectedTarget(stage, sent) : undefined;
+  if (target) return firstSuccess({ ...stage, target }, send, redirects + 1);
+  return { stage, plain: await checked(stage, send, name, sent) };
+}
+
+/** The first request may reach a service that is still starting, so a failure gets a second try. */
+async function checked(stage: Stage, send: Send, name: string, first: Sent): Promise<Named> {
+  if (isSuccess(stage, first)) return { ...first, name };
+  const sent = await send(stage.target, `${name}-again`);
+  await checkResponse(stage, "a plain request", sent, ENDPOINT);
+  return { ...sent, name: `${name}-again` };
 }
 
 /** A field that the service ignores need not be in its fingerprint, so naming it would raise a false alarm. */
@@ -67,6 +103,6 @@ async function withOutcome(stage: Stage, send: Send, plain: Sent): Promise<Targe
 
 /** Ids count up, and could equal a small number by chance. */
 function timesIn({ outcome }: Sent, wanted: unknown): number {
-  const leaves = outcome.kind === "responded" ? leavesOf(parseJson(outcome.body.text)) : [];
+  const leaves = outcome.kind === "responded" ? leavesOf(parseJson(outcome.body.outline ?? outcome.body.text)) : [];
   return leaves.filter(({ pointer, value }) => !/id$/i.test(pointer) && String(value) === String(wanted)).length;
 }

@@ -10,10 +10,10 @@ import { onceFor } from "../../core/once-for.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
 import type { Spending } from "../../model/run/spending.ts";
-import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { Remote } from "../../model/target/remote.ts";
 import type { Target } from "../../model/target/target.ts";
+import { isLikelyLimit, isServed, kindOf, LimitRefusals, maySignalLimit, statusOf } from "./limit-refusals.ts";
 import { Pace, type Ticket } from "./pace.ts";
 
 export interface Bound {
@@ -26,6 +26,11 @@ export interface Write {
   readonly ticket: Ticket;
   /** Left out while it is in flight. */
   outcome?: Outcome;
+}
+
+interface Read {
+  readonly ticket: Ticket;
+  readonly outcome: Outcome;
 }
 
 /** No further request may be sent. */
@@ -43,14 +48,25 @@ const PAUSE_MS = { least: 1_000, most: 16_000 };
 /** Enough for a limit of one minute to end twice. */
 const PATIENCE_MS = 130_000;
 
+/** A refused read is sent again after each of these pauses. */
+const READ_PAUSES_MS = [1_000, 2_000];
+
 export class Meter {
   readonly remote: Remote;
   readonly pace: Pace;
   readonly writes: Write[] = [];
+  readonly limits = new LimitRefusals();
   bound: Bound;
+  /** Some request has succeeded, so the credentials are right. */
+  hasServed = false;
+  /** A list that fails now and then looks throttled too, so what reads show does not excuse a write. */
+  readonly #readLimits = new LimitRefusals();
+  /** The kinds of refusals that a read still got after its pauses. */
+  readonly #lasting = new Set<string>();
+  readonly #servedPaths = new Set<string>();
   #admitted = 0;
   #reads = 0;
-  #throttled = 0;
+  readonly #throttled = new Set<Ticket>();
   #exhausted: Spent | undefined;
 
   constructor(remote: Remote) {
@@ -64,7 +80,13 @@ export class Meter {
   }
 
   get counts(): Spending {
-    return { writes: this.writes.length, reads: this.#reads, throttled: this.#throttled };
+    const { statuses } = this.limits;
+    return {
+      writes: this.writes.length,
+      reads: this.#reads,
+      throttled: this.#throttled.size,
+      ...(statuses.length > 0 && { throttlesWith: statuses }),
+    };
   }
 
   /** Waits until these attempts may be sent together. Throws `Spent` if they never may. Call `land` for each. */
@@ -81,7 +103,16 @@ export class Meter {
 
   land(write: Write, outcome: Outcome): void {
     write.outcome = outcome;
-    endTicket(write.ticket, outcome);
+    this.#end(write.ticket, outcome);
+  }
+
+  /** An experiment has shown that this refusal is throttling. That holds for the earlier ones too. */
+  learnLimit(refusal: Outcome): void {
+    this.limits.add(refusal);
+    for (const { ticket } of this.writes.filter(({ outcome }) => kindOf(outcome) === kindOf(refusal))) {
+      ticket.isRefused = true;
+      this.noteThrottled(ticket, true);
+    }
   }
 
   /** Holds back all requests for as long as this 429 asks. `waitedMs`: since the first 429 of its request. */
@@ -92,18 +123,19 @@ export class Meter {
     if (waitedMs + ms <= PATIENCE_MS) this.pace.pause(ms);
     else
       this.#exhausted ??= new Spent(
-        `the service responds with 429 for ${Math.round((waitedMs + ms) / 1000)} s or longer: wait until its limit is renewed, and name it, such as --rate-limit 1000/h`,
+        `the service responds with ${statusOf(outcome)} for ${Math.round((waitedMs + ms) / 1000)} s or longer: wait until its limit is renewed, and name it, such as --rate-limit 1000/h`,
       );
   }
 
   /** The rate limit has refused this request. Only the first refusal of a request says something about the rate. */
   noteThrottled(ticket: Ticket, isFirst: boolean): void {
-    this.#throttled += 1;
+    this.#throttled.add(ticket);
     if (isFirst) this.pace.slowDown(ticket);
   }
 
-  /** As `sendOnce`, for a request that is no attempt. It sends the request again after a 429. */
+  /** As `sendOnce`, for a request that is no attempt. It sends the request again after throttling. */
   readonly read: typeof sendOnce = async (url, request, options) => {
+    const suspects: Read[] = [];
     for (let refusedAt: number | undefined; ; ) {
       if (this.#exhausted) throw this.#exhausted;
       if (this.#reads >= this.bound.reads)
@@ -113,13 +145,43 @@ export class Meter {
       this.#reads += 1;
       const [ticket] = await this.pace.take(1, options.signal);
       const outcome = await sendOnce(url, request, options);
-      if (ticket) endTicket(ticket, outcome);
-      if (!ticket?.isRefused) return outcome;
+      if (ticket === undefined) return outcome;
+      this.#end(ticket, outcome);
+      ticket.isRefused ||= this.#readLimits.has(outcome);
+      if (!ticket.isRefused) {
+        if (request.method === "GET" && this.#readsAgain(request.path, { ticket, outcome }, suspects)) continue;
+        return outcome;
+      }
       this.noteThrottled(ticket, refusedAt === undefined);
       refusedAt ??= performance.now();
       this.pauseAfter(outcome, performance.now() - refusedAt);
     }
   };
+
+  /** A read is its own experiment: it was throttled if it works after a pause. `earlier` collects its refusals. */
+  #readsAgain(path: string, read: Read, earlier: Read[]): boolean {
+    const { outcome } = read;
+    if (isServed(outcome)) {
+      this.#servedPaths.add(path);
+      for (const one of earlier) {
+        one.ticket.isRefused = true;
+        this.#readLimits.add(one.outcome);
+        this.noteThrottled(one.ticket, true);
+      }
+    }
+    const isSuspect = this.#servedPaths.has(path) ? maySignalLimit(outcome) : isLikelyLimit(outcome);
+    if (!isSuspect || this.#lasting.has(kindOf(outcome))) return false;
+    const pauseMs = READ_PAUSES_MS[earlier.push(read) - 1];
+    if (pauseMs === undefined) this.#lasting.add(kindOf(outcome));
+    else this.pace.pause(Math.max(pauseMs, retryAfterMs(outcome)));
+    return pauseMs !== undefined;
+  }
+
+  #end(ticket: Ticket, outcome: Outcome): void {
+    ticket.endedAt = performance.now();
+    ticket.isRefused = this.limits.has(outcome);
+    this.hasServed ||= isServed(outcome);
+  }
 
   #beyondBound(): Spent {
     const { writes } = this.bound;
@@ -141,9 +203,4 @@ export function hasRival({ attempt, ticket }: Write, writes: readonly Write[]): 
   const overlaps = (other: Ticket): boolean => other.sentAt <= ticket.endedAt && ticket.sentAt < other.endedAt;
   const sameKey = writes.filter((one) => attempt.key !== null && one.attempt.key === attempt.key);
   return sameKey.some((one) => one.ticket !== ticket && !one.ticket.isRefused && overlaps(one.ticket));
-}
-
-function endTicket(ticket: Ticket, outcome: Outcome): void {
-  ticket.endedAt = performance.now();
-  ticket.isRefused = outcome.kind === "responded" && meantStatus(outcome) === 429;
 }

@@ -22,7 +22,7 @@ export async function meteredBurst(
     const refused = new Map<number, { readonly write: Write; last: Completion }>();
     const first = await renewingBurst(sessions, requests, options, (index, last, renewals) => {
       const write = writes[index];
-      if (write === undefined || throttling.land(write, last.outcome)) onCompleted(index, last, renewals);
+      if (write === undefined || throttling.land(stage, write, last.outcome)) onCompleted(index, last, renewals);
       else refused.set(index, { write, last });
     });
     try {
@@ -54,7 +54,7 @@ export async function meteredAttempt(
 ): Promise<Outcome> {
   const [write] = await meter.admit([attempt], stage.signal);
   let outcome = await send();
-  if (write === undefined || throttlingOf(meter).land(write, outcome)) return outcome;
+  if (write === undefined || throttlingOf(meter).land(stage, write, outcome)) return outcome;
   await throttlingOf(meter).outlast(stage, write, async () => {
     outcome = await send();
     return outcome;

@@ -7,20 +7,21 @@ import { hasMore } from "../../probes/list/page.ts";
 import { PageWalker } from "../../probes/list/page-walker.ts";
 import { PagedList } from "../../probes/list/paged-list.ts";
 import type { Stage } from "../stage.ts";
+import { listedOf } from "./created.ts";
 import { meterOf } from "./meter.ts";
 
 /** Undefined: there is no `--effects`, and `effects` of the target file is no list with pages. */
 export async function openList(stage: Stage): Promise<PagedList | undefined> {
   const { target, running, signal, timeoutMs } = stage;
   const { effects } = target.file;
-  const send = meterOf(target)?.read;
+  const meter = meterOf(target);
   const written = effects && "http" in effects ? effects : undefined;
   const http = written?.http ?? target.remote?.list;
-  if (send === undefined || !http?.startsWith("GET ")) return undefined;
+  if (meter === undefined || !http?.startsWith("GET ")) return undefined;
   const source = listSourceOf(running.urls, written ?? { http, headers: listHeaders(stage) }, {
     signal,
     timeoutMs,
-    send,
+    send: meter.read,
   });
   // A shared sandbox fails now and then.
   const get: typeof source.get = async (path) => {
@@ -29,6 +30,7 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
   };
   const path = http.slice("GET ".length);
   const list = new PagedList(new PageWalker({ ...source, get }, written?.rows, written?.columns["id"]), path);
+  listedOf(meter).list = list;
   if (written === undefined) {
     await onList(stage, async () => list.open(await list.walker.page(path)));
     return list;

@@ -13,11 +13,12 @@ import {
   parseDocument,
   type YAMLMap,
 } from "yaml";
+import { isDeeperThan } from "../../core/depth.ts";
 import { messageOf } from "../../core/fail.ts";
 import { lineOf, type Mistake } from "../mistake.ts";
 import { duplicateNames } from "./duplicate-names.ts";
 import { COMMENT } from "./foreign-text.ts";
-import { isDeeperThan, isTextDeeperThan } from "./nesting.ts";
+import { isTextDeeperThan } from "./nesting.ts";
 import { keepAsTyped } from "./typed-scalars.ts";
 import { brokenReferences, isMerge } from "./yaml-references.ts";
 import { syntaxProblems } from "./yaml-syntax.ts";

@@ -48,8 +48,8 @@ export function benchPage(given: BenchReport): string {
       : {
           time: Boolean(only.timeline?.length) && "Over time",
           latency: "Latency",
-          database: "Database",
-          disk: "Disk",
+          database: !isAtUrl(only) && "Database",
+          disk: !isAtUrl(only) && "Disk",
         }),
   };
   const content = (
@@ -89,8 +89,8 @@ export function benchPage(given: BenchReport): string {
               )}
               <OverTime {...props} />
               <Latencies {...props} />
-              <Costs {...props} />
-              <Disk {...props} volume={volume} />
+              {!isAtUrl(target) && <Costs {...props} />}
+              {!isAtUrl(target) && <Disk {...props} volume={volume} />}
             </>
           );
         })}
@@ -239,4 +239,9 @@ function DiskLink({ target: { storage } }: { target: BenchTarget }): VNode | nul
   if (first === undefined) return null;
   const keys = counted(Math.round(first.records), "key");
   return <a href="#disk">{`${keys} with ${first.answer} responses: ${bytesText(first.plateauBytes)} on disk`}</a>;
+}
+
+/** A service at `--url` shows no database. */
+function isAtUrl({ spent }: BenchReport["targets"][number]): boolean {
+  return spent?.created !== undefined;
 }

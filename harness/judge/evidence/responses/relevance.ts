@@ -2,10 +2,13 @@
  * Without ground truth, only the response shows an execution. If all executions get the same response and replays are
  * not marked, a target that ignores keys looks like a correct one.
  */
+
 import type { History } from "../../../model/run/history.ts";
+import { steadyBody, valuesIn } from "../../../model/run/response-values.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
+import type { ResponseFields } from "../../../model/run/trace-ids.ts";
 import { groupsWithOwnKey } from "../keys/key-group.ts";
-import { endpointOf, isMarkedReplay, isSuccess, withinRetention } from "./responses.ts";
+import { endpointOf, isMarkedReplay, isSuccess, type RecordedResponse, withinRetention } from "./responses.ts";
 import { idsIn } from "./result-ids.ts";
 
 /**
@@ -24,7 +27,8 @@ export function tellsReplays(history: History): boolean | null {
     if (success?.attempt.payload.kind !== "original") continue;
     if (downstream && endpointOf(history, success).isDownstream) continue;
     const { reference, key, endpoint } = success.attempt;
-    const body = success.outcome.body.text.replaceAll(reference, "").replaceAll(key ?? "", "");
+    const { text, outline = text } = steadyBody(success.outcome.body, history.contract.replay.volatile);
+    const body = outline.replaceAll(reference, "").replaceAll(key ?? "", "");
     const first = firstBodies.get(endpoint);
     if (first === undefined) firstBodies.set(endpoint, body);
     else if (first !== body) return true;
@@ -41,16 +45,34 @@ export function hasSeveralIds(history: History): boolean {
     withinRetention(history.contract, group).flatMap((one) => {
       const isPlain =
         one.attempt.fingerprint === group.kinds[0]?.fingerprint && one.attempt.payload.kind === "original";
-      return isPlain && isSuccess(history, one) ? [idsIn(one)] : [];
+      return isPlain && isSuccess(history, one) ? [one] : [];
     }),
   );
+  const byIds = changesIn(byKey.map((own) => own.map((one) => idsIn(history, one))));
+  if (byIds !== null) return byIds;
+  // No value looks like an id. Any other may then name the result, such as `payment_request_id`.
+  const unmarked = byKey.map((own) => own.filter((one) => !isMarkedReplay(history.contract, one)));
+  return changesIn(unmarked.map((own) => own.map((one) => ownValues(history, one)))) ?? false;
+}
+
+/** Whether no field proves one result for each key. Null: no field differs at all. */
+function changesIn(byKey: readonly (readonly ResponseFields[])[]): boolean | null {
   const all = byKey.flat();
-  const varies = (field: string, some = all): boolean => new Set(some.flatMap((ids) => ids.get(field) ?? [])).size > 1;
+  const varies = (field: string, some: readonly ResponseFields[] = all): boolean =>
+    new Set(some.flatMap((ids) => ids.get(field) ?? [])).size > 1;
   const changes = (field: string): boolean => byKey.some((own) => varies(field, own));
+  if (changes("/id")) return true;
   // Under another name, one id that differs only between keys proves one result for each.
   const varying = [...(all[0]?.keys() ?? [])].filter((field) => varies(field));
   const hasKeys = byKey.filter((own) => own.length > 0).length > 1;
-  return changes("/id") || (hasKeys && varying.length > 0 && varying.every(changes));
+  return varying.length === 0 ? null : hasKeys && varying.every(changes);
+}
+
+/** Without the echo of the request, and without words such as `"replayed": true`. */
+function ownValues({ contract }: History, { attempt: { reference, key }, outcome }: RecordedResponse): ResponseFields {
+  const isOwn = (value: string): boolean =>
+    /\d/.test(value) && !value.includes(reference) && !value.includes(key ?? reference);
+  return new Map([...valuesIn(outcome.body, contract.replay.volatile)].filter(([, value]) => isOwn(value)));
 }
 
 function countsEffects({ run, footprints }: History): boolean {

@@ -4,6 +4,7 @@
  */
 
 import { isMap, parseJson, pointerTo, valueAt } from "../../../core/json.ts";
+import { sameSteadyBody, steadyBody } from "../../../model/run/response-values.ts";
 import { type Contract, matchesAny, matchesByCode } from "../../../model/target/contract.ts";
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../../model/target/operation.ts";
 
@@ -25,7 +26,7 @@ export function difference(
   headers: readonly string[],
 ): Difference | null {
   // If two attempts overlap, the replay may arrive first. So either response may be the replay.
-  const { statuses } = contract.replay;
+  const { statuses, volatile } = contract.replay;
   if (first.status !== later.status && !matchesAny(statuses, later) && !matchesAny(statuses, first)) {
     return { kind: "other-status", what: "status", expected: String(first.status), actual: String(later.status) };
   }
@@ -35,8 +36,8 @@ export function difference(
   }
   // A response that says "already done" by an error code cannot repeat the first one.
   if (matchesByCode(statuses, later) || matchesByCode(statuses, first)) return null;
-  if (contract.replay.body === "verbatim" && !sameBody(first.body, later.body)) {
-    return bodyDifference(first.body, later.body);
+  if (contract.replay.body === "verbatim" && !sameSteadyBody(first.body, later.body, volatile)) {
+    return bodyDifference(steadyBody(first.body, volatile), steadyBody(later.body, volatile));
   }
   for (const name of headers) {
     const expected = first.headers[name.toLowerCase()];
@@ -65,11 +66,12 @@ const MARKUP_START = /^\s*[{[<]/;
 /** Like `difference`, but ignores bodies that differ only in their serialization. */
 export function otherResponse(first: Responded, later: Responded, contract: Contract): Difference | null {
   const found = difference(first, later, contract, []);
-  return found === null || found.kind === "other-status" || sayOther(first.body, later.body) ? found : null;
+  return found === null || found.kind === "other-status" || sayOther(first.body, later.body, contract) ? found : null;
 }
 
 /** True if the bodies are certainly different JSON values, or different texts if they are not JSON. */
-export function sayOther(one: Body, other: Body): boolean {
+export function sayOther(first: Body, later: Body, contract?: Contract): boolean {
+  const [one, other] = [steadyBody(first, contract?.replay.volatile), steadyBody(later, contract?.replay.volatile)];
   // Only the start of a long body is recorded, and it may differ only in its serialization.
   const isWhole = one.digest === undefined && other.digest === undefined;
   return !sameBody(one, other) && isWhole && plainText(one.text) !== plainText(other.text);

@@ -70,4 +70,8 @@ test("a new id in each response leaves the run open under any name, unless anoth
   };
   expect(isOpen((_, attempt) => ({ transfer: { transferId: attempt, accountId: 7 } }))).toBe(true);
   expect(isOpen((result, attempt) => ({ transferId: result, lookupId: attempt }))).toBe(false);
+  expect(isOpen((_, attempt) => ({ payment_request_id: attempt }))).toBe(true);
+  expect(isOpen((_, attempt) => ({ ok: true, tookMs: attempt }))).toBe(true);
+  expect(isOpen((result, attempt) => ({ payment_request_id: result, tookMs: attempt }))).toBe(false);
+  expect(isOpen((result, attempt) => ({ request_id: result, transferId: attempt }))).toBe(true);
 });

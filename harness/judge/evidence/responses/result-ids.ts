@@ -7,6 +7,7 @@
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import { isFreeze } from "../../../model/run/fault-nature.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
+import { steadyBody, wholeText } from "../../../model/run/response-values.ts";
 import { RESULT_SAMPLES_MAX, UNNAMED_ID_VALUES_MIN } from "../../../model/run/tolerances.ts";
 import { OF_A_RESULT, OF_A_STATE, OF_AN_ATTEMPT } from "../../../model/target/english-words.ts";
 import { sameBody } from "../../../model/target/operation.ts";
@@ -36,7 +37,7 @@ export function severalResults(history: History, group: KeyGroup): SeveralResult
   if (fields.length === 0) return null;
   const results: { readonly success: RecordedResponse; readonly ids: Ids }[] = [];
   for (const success of all) {
-    const ids = idsIn(success);
+    const ids = idsIn(history, success);
     const isNew = (other: Ids): boolean => {
       const shared = fields.filter((field) => ids.has(field) && other.has(field));
       // One id that stays proves one result, whatever else has changed.
@@ -87,7 +88,7 @@ function resultFields(history: History): ReadonlyMap<string, readonly string[]> 
     for (const group of groupsWithOwnKey(one).slice(0, RESULT_SAMPLES_MAX)) {
       const fields = seen.get(group.endpoint) ?? new Map<string, Behaviour>();
       seen.set(group.endpoint, fields);
-      observe(fields, comparableSuccesses(one, group), group.attempts);
+      observe(history, fields, comparableSuccesses(one, group), group.attempts);
     }
     if (one !== history) one.putAway();
   }
@@ -114,6 +115,7 @@ function namesResult({ firsts, repeats, changes }: Behaviour): boolean {
 }
 
 function observe(
+  history: History,
   fields: Map<string, Behaviour>,
   successes: readonly RecordedResponse[],
   attempts: readonly Recorded[],
@@ -130,7 +132,7 @@ function observe(
           : one === success || one.invokedAt > success.completedAt,
       );
     replicas.add(success.attempt.replica);
-    for (const [field, value] of idsIn(success)) {
+    for (const [field, value] of idsIn(history, success)) {
       const behaviour = fields.get(field) ?? { firsts: [], repeats: 0, changes: 0 };
       fields.set(field, behaviour);
       const earlier = values.get(field);
@@ -141,9 +143,15 @@ function observe(
   }
 }
 
-/** The values that could be ids, and that the service chose itself. */
-export function idsIn({ attempt: { request, reference, key }, outcome: { body } }: RecordedResponse): Ids {
-  const fields = bodyFields(body.digest === undefined ? body.text.trim() : "", "");
+/**
+ * The values that could name a result, and that the service chose itself. Where no effect is visible, only its name tells
+ * a request id that replays repeat from the id of an object.
+ */
+export function idsIn(
+  { contract }: History,
+  { attempt: { request, reference, key }, outcome: { body } }: RecordedResponse,
+): Ids {
+  const fields = bodyFields(wholeText(steadyBody(body, contract.replay.volatile))?.trim() ?? "", "");
   const values = [...fields.keys()].map((field) => [field, fieldText(fields, field)] as const);
   const sent = new Set(`${request.path} ${request.body}`.match(/[\w-]+/g));
   const isOwn = (value: string): boolean =>

@@ -1,6 +1,8 @@
 /** A replay may have other words and further fields than the first response. Its ids and its numbers still show it. */
+
 import { bodyFields } from "../../../model/client/request-fields.ts";
 import type { History } from "../../../model/run/history.ts";
+import { steadyBody, wholeText } from "../../../model/run/response-values.ts";
 import { hasOrdinaryKey, ownerOf } from "../keys/key-group.ts";
 import { oncePerHistory } from "../once.ts";
 import type { RecordedResponse } from "./responses.ts";
@@ -13,7 +15,7 @@ const idsOfOwners = oncePerHistory((history: History) => {
   const found = new Map<string, { keys: number; readonly values: Set<string> }>();
   for (const group of history.groups) {
     const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
-    for (const [field, value] of owner === null ? [] : idsIn(owner)) {
+    for (const [field, value] of owner === null ? [] : idsIn(history, owner)) {
       const known = found.get(`${group.endpoint} ${field}`) ?? { keys: 0, values: new Set<string>() };
       found.set(`${group.endpoint} ${field}`, { keys: known.keys + 1, values: known.values.add(value) });
     }
@@ -23,14 +25,14 @@ const idsOfOwners = oncePerHistory((history: History) => {
 
 /** `other` repeats each id that differs from key to key, and changes no number of the first response. */
 export function showsSameResult(history: History, owner: RecordedResponse, other: RecordedResponse): boolean {
-  const ofOther = idsIn(other);
-  const own = [...idsIn(owner)].filter(([field]) => {
+  const ofOther = idsIn(history, other);
+  const own = [...idsIn(history, owner)].filter(([field]) => {
     const known = idsOfOwners(history).get(`${owner.attempt.endpoint} ${field}`);
     return ofOther.has(field) && known !== undefined && known.keys > 1 && known.values.size === known.keys;
   });
   if (own.length === 0 || own.some(([field, value]) => ofOther.get(field) !== value)) return false;
-  const later = bodyFields(other.outcome.body.text, "");
-  return [...bodyFields(owner.outcome.body.text, "")].every(
-    ([field, value]) => !NUMBER.test(value) || (later.get(field) ?? value) === value,
-  );
+  const fieldsOf = ({ outcome }: RecordedResponse) =>
+    bodyFields(wholeText(steadyBody(outcome.body, history.contract.replay.volatile)) ?? "", "");
+  const later = fieldsOf(other);
+  return [...fieldsOf(owner)].every(([field, value]) => !NUMBER.test(value) || (later.get(field) ?? value) === value);
 }

@@ -5,7 +5,7 @@ import { counted } from "../../../report/reporters/counted.ts";
 import { Facts, Figures, sentence, ThresholdMark } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText } from "../charts/chart-axis.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
-import { isLate, nounOf } from "../load-steps.ts";
+import { isLate, latenciesApart, nounOf } from "../load-steps.ts";
 import { countOf, NOTHING, percentText, rateText } from "../load-words.ts";
 import { RATE_KINDS } from "./load-limit.ts";
 import { RouteChart } from "./load-routes.tsx";
@@ -42,10 +42,14 @@ function cellsOf(figures: LoadFigures): string[] {
   return [
     rateText(figures.offeredRate),
     rateText(figures.achievedRate),
-    ...(["p50", "p99", "max"] as const).map((percentile) => latencyText(figures, percentile)),
+    ...latencyCells(figures),
     shareText(figures, "shed"),
     shareText(figures, "errors"),
   ];
+}
+
+function latencyCells(figures: Pick<LoadFigures, "latencyMicros">): string[] {
+  return (["p50", "p99", "max"] as const).map((percentile) => latencyText(figures, percentile));
 }
 
 export function Operations({ report }: Props): VNode | null {
@@ -82,12 +86,15 @@ export function Operations({ report }: Props): VNode | null {
 
 export function Steps({ report }: Props): VNode | null {
   if (report.steps.length === 0) return null;
-  const rows = report.steps.map((step) => [
-    STEP_NAMES[step.kind],
-    <StepResult key="result" step={step} report={report} />,
-    clockText(step.atMs),
-    clockText(step.durationMs),
-    ...cellsOf(step),
+  const rows = report.steps.flatMap((step) => [
+    [
+      STEP_NAMES[step.kind],
+      <StepResult key="result" step={step} report={report} />,
+      clockText(step.atMs),
+      clockText(step.durationMs),
+      ...cellsOf(step),
+    ],
+    ...latenciesApart(step).map((part) => ["", part.label, "", "", "", "", ...latencyCells(part), "", ""]),
   ]);
   return (
     <section id="steps">
@@ -175,6 +182,9 @@ export function Requests({ report }: Props): VNode {
                 "All errors": ofRequests("errors"),
                 "p50, p90": `${latencyText(total, "p50")}, ${latencyText(total, "p90")}`,
                 "p99, p99.9": `${latencyText(total, "p99")}, ${latencyText(total, "p99.9")}`,
+                ...(total.successes && {
+                  "Successes: p50, p99": `${latencyText(total.successes, "p50")}, ${latencyText(total.successes, "p99")}`,
+                }),
                 Slowest: latencyText(total, "max"),
               }}
             />

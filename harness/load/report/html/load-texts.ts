@@ -16,13 +16,14 @@ export const STEP_NAMES: Readonly<Record<LoadStep["kind"], string>> = {
   "without-keys": "without keys",
 };
 
+type Latencies = Pick<LoadFigures, "latencyMicros">;
 type Percentile = keyof NonNullable<LoadFigures["latencyMicros"]>;
 
-export function latencyMs({ latencyMicros }: LoadFigures, percentile: Percentile): number | null {
+export function latencyMs({ latencyMicros }: Latencies, percentile: Percentile): number | null {
   return latencyMicros === null ? null : latencyMicros[percentile] / 1000;
 }
 
-export function latencyText(figures: LoadFigures, percentile: Percentile): string {
+export function latencyText(figures: Latencies, percentile: Percentile): string {
   const ms = latencyMs(figures, percentile);
   return ms === null ? NOTHING : timeText(ms * 1000);
 }

@@ -1,10 +1,12 @@
 /** The charts of a load over time. They have the same time axis, so that a fault or harm lines up in all of them. */
+
 import { area } from "d3-shape";
 import type { VNode } from "preact";
 import { Chart, type ChartProps, type Frame, type Line, type Point, valuesIn } from "../charts/chart.tsx";
 import { latencyAxis, linearAxis, timeAxis } from "../charts/chart-axis.ts";
 import { endOf, Hover } from "../charts/chart-slices.tsx";
 import type { LoadFigures, LoadReport } from "../load-report.ts";
+import { latenciesApart } from "../load-steps.ts";
 import { rateText } from "../load-words.ts";
 import { Legend, SWATCHES } from "./load-legend.tsx";
 import { limitOf } from "./load-limit.ts";
@@ -58,6 +60,10 @@ export function LatencyChart({ report }: { report: LoadReport }): VNode {
     lineOf(report, "p90", "light", (point) => latencyMs(point, "p90")),
     lineOf(report, "p50", "plain", (point) => latencyMs(point, "p50")),
   ];
+  if (report.steps.some((step) => latenciesApart(step).length > 0))
+    lines.push(
+      lineOf(report, "p50 ok", "offered", ({ successes }) => (successes ? latencyMs(successes, "p50") : null)),
+    );
   const label = "Latency at p50, p90, and p99, over time";
   const behind = (frame: Frame): VNode => (
     <>
@@ -88,6 +94,9 @@ export function TimeLegend({ report }: { report: LoadReport }): VNode {
           timeline.some(({ violations }) => violations > 0) && [SWATCHES.harm, "violations"],
         ]}
       />
+      {report.steps.some((step) => latenciesApart(step).length > 0) && (
+        <p>“p50 ok” counts only successes. The other latencies include refusals and timeouts.</p>
+      )}
       {load.mode === "search" && (
         <p>Each block is one trial of the search. Between trials, the service works off its queue.</p>
       )}

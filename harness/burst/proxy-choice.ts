@@ -1,0 +1,65 @@
+/** Chooses the proxy for a URL from the variables that curl reads. */
+import { BlockList, isIP } from "node:net";
+import { unescape as percentDecoded } from "node:querystring";
+import type { ConnectionOptions } from "node:tls";
+import { hostOf, isLoopback } from "../core/host.ts";
+import { warn } from "../core/warning.ts";
+import type { Headers } from "../model/target/operation.ts";
+
+export interface HttpProxy {
+  /** With its user and password. */
+  readonly url: URL;
+  readonly tls?: ConnectionOptions;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The first that is set wins. curl ignores `HTTP_PROXY`, because a CGI request can set it. */
+const VARIABLES: Readonly<Record<string, readonly string[]>> = {
+  "https:": ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"],
+  "http:": ["http_proxy", "all_proxy", "ALL_PROXY"],
+};
+
+/** Unlike curl, it sends requests for this machine only to a proxy on this machine, and only with HTTPS. */
+export function environmentProxy(base: URL, env: Environment = process.env): HttpProxy | undefined {
+  const name = VARIABLES[base.protocol]?.find((one) => env[one]);
+  if (name === undefined || isExempt(base, env)) return undefined;
+  const url = proxyUrl(env[name] ?? "");
+  const isLocalTunnel = base.protocol === "https:" && isLoopback(url?.hostname ?? "");
+  if (isLoopback(base.hostname) && !isLocalTunnel) return undefined;
+  warn(
+    url
+      ? `requests go through the proxy in ${name}. To connect directly, add the host to NO_PROXY`
+      : `warning: ${name} is ignored, because it names no HTTP proxy, such as http://proxy:3128`,
+  );
+  return url && { url };
+}
+
+/** Undefined: it is no HTTP or HTTPS proxy. The scheme is optional. */
+export function proxyUrl(text: string): URL | undefined {
+  const url = URL.parse(text.replace(/^(?!\w+:\/\/)/, "http://"));
+  return url && /^https?:$/.test(url.protocol) ? url : undefined;
+}
+
+/** Whether `NO_PROXY` has `*`, the host, a domain above it, or its subnet. */
+export function isExempt(base: URL, env: Environment): boolean {
+  const host = hostOf(base);
+  const entries = (env["no_proxy"] || env["NO_PROXY"] || "").toLowerCase().match(/[^\s,]+/g) ?? [];
+  const covers = (entry: string): boolean =>
+    isIP(host) ? isInSubnet(host, entry) : `.${host}`.endsWith(entry.replace(/^\*?\.?/, "."));
+  return entries.some((entry) => ["*", host, base.host].includes(entry) || covers(entry));
+}
+
+function isInSubnet(address: string, subnet: string): boolean {
+  const [, network = "", bits] = /^(.+)\/(\d+)$/.exec(subnet) ?? [];
+  const [family, bitsMax] = isIP(address) === 4 ? (["ipv4", 32] as const) : (["ipv6", 128] as const);
+  if (isIP(network) !== isIP(address) || Number(bits) > bitsMax) return false;
+  const list = new BlockList();
+  list.addSubnet(network, Number(bits), family);
+  return list.check(address, family);
+}
+
+export function proxyHeaders({ url: { username, password } }: HttpProxy): Headers {
+  const token = Buffer.from(percentDecoded(`${username}:${password}`)).toString("base64");
+  return username === "" ? {} : { "proxy-authorization": `Basic ${token}` };
+}

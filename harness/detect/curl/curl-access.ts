@@ -1,0 +1,94 @@
+/** Turns the options of a curl command for TLS and proxies into the settings of a connection. */
+import { type ConnectionOptions, createSecureContext, type SecureContextOptions } from "node:tls";
+import { setAccess } from "../../burst/access.ts";
+import { environmentProxy, type HttpProxy, isExempt, proxyUrl } from "../../burst/proxy-choice.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { isLoopback } from "../../core/host.ts";
+import { REDACTED } from "../../model/target/secrets.ts";
+import type { CurlOption } from "./options.ts";
+import { fileBytes, withVariables } from "./values.ts";
+
+/** The last value of an option, with its variables filled in. Undefined: the command lacks the option. */
+type ValueOf = (name: string) => string | undefined;
+
+const HONOURED = /^((proxy-)?(cert|cert-type|key|key-type|pass|cacert|insecure)|proxy|proxy-user|noproxy|location)$/;
+/** The colon before a password, and not that of `${env:NAME}` or of a drive. */
+const PASSWORD = /(?<!\$\{env|^[A-Za-z](?=:[\\/])):(.*)/s;
+
+export function isHonoured({ name }: CurlOption): boolean {
+  return HONOURED.test(name);
+}
+
+/** From now on, all requests to this origin use these options. */
+export function reachLikeCurl(base: URL, options: readonly CurlOption[]): void {
+  const given: ValueOf = (name) => {
+    const option = options.findLast((one) => one.name === name);
+    return option && withVariables(option.value, `--${name}`);
+  };
+  const { CURL_CA_BUNDLE } = process.env;
+  const tls = base.protocol === "https:" ? tlsOf(given, "", CURL_CA_BUNDLE) : {};
+  setAccess(base, { tls, proxy: proxyOf(base, given), headers: { accept: "*/*" } });
+}
+
+/** For a report. A password that is a variable stays, so that a replay can read it again. */
+export function withoutPassword({ name, value }: CurlOption): CurlOption {
+  const hidden = (secret: string): string => (/(^|:)\$\{env:\w+\}$/.test(secret) ? secret : REDACTED);
+  if (/(pass|user)$/.test(name)) return { name, value: hidden(value) };
+  if (name === "proxy") return { name, value: value.replace(/(?<=^\w+:\/\/|^(?!\w+:\/\/)).*(?=@)/s, hidden) };
+  return { name, value: /(^|-)cert$/.test(name) ? value.replace(PASSWORD, (_, one) => `:${hidden(one)}`) : value };
+}
+
+/** `prefix`: `proxy-` for the connection to an HTTPS proxy. */
+function tlsOf(given: ValueOf, prefix: string, usualAuthority?: string): ConnectionOptions {
+  const authority = given(`${prefix}cacert`) ?? usualAuthority;
+  const ca = authority ? fileBytes(`${prefix}cacert`, authority) : undefined;
+  if (ca?.includes("CERTIFICATE-----") === false)
+    throw new Failure(
+      "usage",
+      `--${prefix}cacert of the curl command: found no certificate in ${authority}, expected PEM`,
+    );
+  const identity = identityOf(given, prefix);
+  try {
+    return {
+      secureContext: createSecureContext({ ...identity, ...(ca && { ca }) }),
+      ...(given(`${prefix}insecure`) !== undefined && { rejectUnauthorized: false }),
+    };
+  } catch (error) {
+    throw new Failure(
+      "usage",
+      `--${prefix}cert of the curl command cannot be used (${messageOf(error)}): give a PEM certificate with its --${prefix}key, or a PKCS#12 file, and any password in --${prefix}pass`,
+      { cause: error },
+    );
+  }
+}
+
+function identityOf(given: ValueOf, prefix: string): SecureContextOptions {
+  const [path, passphrase = given(`${prefix}pass`) ?? ""] = given(`${prefix}cert`)?.split(PASSWORD) ?? [];
+  if (path === undefined) return {};
+  const cert = fileBytes(`${prefix}cert`, path);
+  if (!cert.includes("-----BEGIN")) return { pfx: cert, passphrase };
+  return { cert, key: fileBytes(`${prefix}key`, given(`${prefix}key`) ?? path), passphrase };
+}
+
+function proxyOf(base: URL, given: ValueOf): HttpProxy | undefined {
+  const [address, exempt, user] = ["proxy", "noproxy", "proxy-user"].map(given);
+  const env = { ...process.env, ...(exempt !== undefined && { no_proxy: exempt, NO_PROXY: exempt }) };
+  if (address === "" || isExempt(base, env)) return undefined;
+  const url = address === undefined ? environmentProxy(base, env)?.url : namedProxy(base, address);
+  if (url === undefined) return undefined;
+  if (user !== undefined) [url.username = "", url.password = ""] = user.split(/:(.*)/s).map(encodeURIComponent);
+  return { url, tls: tlsOf(given, "proxy-") };
+}
+
+function namedProxy(base: URL, address: string): URL {
+  const url = proxyUrl(address);
+  if (url === undefined)
+    throw new Failure("usage", "--proxy of the curl command: expected an HTTP proxy, such as http://proxy:3128");
+  // The requests would reach the machine of the proxy, which no --allow-host has named.
+  if (isLoopback(base.hostname) && !isLoopback(url.hostname))
+    throw new Failure(
+      "usage",
+      `--proxy of the curl command: found a proxy on another machine for ${base.host}: remove it, or write the real host into the URL`,
+    );
+  return url;
+}

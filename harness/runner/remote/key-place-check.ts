@@ -1,0 +1,71 @@
+/** Stops a run early if the service takes two requests with different keys for one. No scenario could then test a key. */
+import { randomUUID } from "node:crypto";
+import { Failure } from "../../core/fail.ts";
+import { leavesOf } from "../../core/leaves.ts";
+import { valuesIn } from "../../model/run/response-values.ts";
+import type { Target } from "../../model/target/target.ts";
+import { ID_NAME } from "../../probes/list/page.ts";
+import { isSuccess, type Sent } from "../calibration/plain-request.ts";
+import type { Stage } from "../stage.ts";
+import type { FirstRequests } from "./first-repeat.ts";
+import type { Send } from "./learn-list.ts";
+import { bodyOf, withField } from "./request-fields.ts";
+
+const UUID = /[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}/i;
+/** Each costs a request. */
+const CANDIDATES_MAX = 3;
+
+export const FIXED_VALUE_ADVICE =
+  "If a value of the request is its key, write ${key} in its place. If a value must be unique, such as a reference, write ${operation}. If the request uses up an object, such as a quote, create one for each request with `setup` in a target file";
+
+/** Throws a `not-ready` failure with the advice. */
+export async function checkKeyPlace(stage: Stage, send: Send, { plain, repeat, other }: FirstRequests): Promise<void> {
+  const { target } = stage;
+  const [first, again] = [valuesOf(plain), valuesOf(repeat)];
+  const steady = [...first].filter(([field, value]) => again.get(field) === value);
+  const isReplay = (sent: Sent): boolean => {
+    const values = valuesOf(sent);
+    return steady.every(([field, value]) => values.get(field) === value);
+  };
+  const { path, body } = plain.attempt.request;
+  const words = new Set(`${path} ${body}`.match(/[\w-]+/g));
+  const hasOwnId = steady.some(([field, value]) => ID_NAME.test(field) && !words.has(value));
+  if (!hasOwnId || !isReplay(other) || headOf(target, other) !== headOf(target, repeat)) return;
+  const found = `${target.file.name}: two requests with different keys got the same object`;
+  // If the repeat differs from the first response, the service may have executed each of the three.
+  const isExact = steady.length === first.size;
+  for (const [place, changed] of candidatesIn(target).slice(0, CANDIDATES_MAX)) {
+    const sent = await send(changed, `key-in-${place}`);
+    const values = valuesOf(sent);
+    const isNew = steady.some(
+      ([field, value]) => ID_NAME.test(field) && !words.has(value) && (values.get(field) ?? value) !== value,
+    );
+    if (isSuccess(stage, sent) && isNew)
+      throw new Failure(
+        "not-ready",
+        `${found}, and another UUID in ${place} got a new one. If that is the key, write \${key} in place of that UUID`,
+      );
+  }
+  // A list shows what each request has done, and its marker makes the bodies differ.
+  if (isExact && target.remote?.list === undefined) throw new Failure("not-ready", `${found}. ${FIXED_VALUE_ADVICE}`);
+}
+
+function valuesOf({ outcome }: Sent): ReadonlyMap<string, string> {
+  return outcome.kind === "responded" ? valuesIn(outcome.body) : new Map();
+}
+
+/** What tells a replay from a new operation beside the body. */
+function headOf({ contract }: Target, { outcome }: Sent): string {
+  const names = ["location", contract.replay.marker?.header.toLowerCase() ?? ""];
+  return outcome.kind === "responded" ? [outcome.status, ...names.map((name) => outcome.headers[name])].join() : "";
+}
+
+/** The target with a new UUID in one field of its body. A random one names no object of anybody. */
+function candidatesIn(target: Target): readonly (readonly [place: string, changed: Target])[] {
+  return leavesOf(bodyOf(target))
+    .filter(({ value }) => UUID.test(String(value)))
+    .map(({ pointer, value }) => [
+      pointer,
+      withField(target, { pointer, value: String(value).replace(UUID, randomUUID()) }),
+    ]);
+}
