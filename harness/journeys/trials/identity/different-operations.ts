@@ -43,7 +43,7 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
   const first = await probe.send(bare(request).request, before);
   // If even an equal request runs again, the service keeps no record for a missing key.
   if (!probe.hasRun(first) || probe.hasRun(await probe.send(bare(request).request, first.end))) return [];
-  const { requests, untried } = await otherFieldsOf(route);
+  const { requests } = await otherFieldsOf(route);
   const lost: { readonly other: FixedRequest; readonly isSuccess: boolean }[] = [];
   let hasRun = false;
   for (const other of requests) {
@@ -52,10 +52,9 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
     else if (probe.hasRun(await probe.send(withNewKey({ ...request, ...other }, 1).request)))
       lost.push({ other: bare(other), isSuccess: result.isSuccess });
   }
-  // The service may derive a missing key from some fields or from the path. Only the owner knows whether that is right.
-  const mayBeDerived = hasRun || untried.length > 0 || request.route.includes(":id");
   const ignored = lost.flatMap(({ other, isSuccess }) => (isSuccess ? other : []));
-  if (mayBeDerived) return asAnswered(route, bare(request), ignored);
+  // The service derives a missing key from some fields. Only the owner knows whether those are enough.
+  if (hasRun) return asAnswered(route, bare(request), ignored);
   // A refusal loses nothing, because the client hears of it.
   if (ignored.length < lost.length)
     route.run.noteGap("payload", "partial", "only the first request without a key runs, and the next one is refused");

@@ -5,7 +5,7 @@ import type { TrialFamily } from "../../../model/run/trial-identity.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { bisect, type Reaction } from "../../record/identity/bisect.ts";
-import { freshId, isOfCaller } from "../../record/identity/client-ids.ts";
+import { freshId, isNamedAsId, isOfCaller } from "../../record/identity/client-ids.ts";
 import { type Probe, probeOf } from "../../record/identity/probe.ts";
 import { partInWords, partsOf, type RequestPart, withId } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
@@ -48,8 +48,10 @@ export const measureIdentity: Phase = async (route, { isQuick }) => {
   const reactionTo = (changes: readonly Change[]): Promise<Reaction> =>
     probe.reactionTo(changes.reduce((copy, { apply }) => apply(copy), request.request));
   const parts = partsOf(request.request, request.route).filter((one) => !isOfCaller(one));
-  const key = parts.find(({ value }) => String(value) === request.key);
-  const others = parts.filter(({ value }) => String(value) !== request.key);
+  // A small key, such as the nonce 1, may equal another field.
+  const equal = parts.filter(({ value }) => String(value) === request.key);
+  const key = equal.find(({ place }) => place === "header") ?? equal.find(isNamedAsId) ?? equal[0];
+  const others = parts.filter((one) => !equal.includes(one));
   const users = asOtherUsers(request, route.all).slice(-1);
   const shown = [
     ...(hasRunIn(route, "other-user") ? ["user"] : []),
