@@ -13,7 +13,8 @@ import type { Comparison } from "./violation.ts";
 type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): boolean {
-  if (isExtraRow(difference)) return isAuditOfTry(group, difference);
+  const hasFurtherTry = isDisturbed(trial) || new Set(trial.sent).size > 1;
+  if (isExtraRow(difference)) return hasFurtherTry && isAuditOfTry(group, difference);
   if (difference.side !== "other" || difference.change.kind !== "insert") return false;
   const owner = countsTries(group, difference);
   const isUndisturbedJob = owner === "job" && !isDisturbed(trial) && !holdsKey(group, difference);
