@@ -205,7 +205,7 @@ test("every view begins with what is new, fixed, and newly untested, and known c
   );
   const changes = /new: POST \/pay with an error.*fixed: .*another amount.*newly untested: POST \/pay \(user\)/is;
   const page = htmlReport(gate, []).replace(/.*<main>/s, "");
-  for (const view of [briefReport(gate, { color: false }), markdownReport(gate), page]) {
+  for (const view of [briefReport(gate, { color: false, callerHeaders: {} }), markdownReport(gate), page]) {
     expect(view.slice(0, 500)).toMatch(changes);
     expect(view).toContain("1 new failure, 1 known failure");
   }
@@ -217,7 +217,7 @@ test("a passing gate of 60 routes shows at most 40 lines, and folds its known fa
   const routes = [...Array.from({ length: 59 }, (_, index) => right(REPEAT, `POST /r${index}`)), played(ERROR)];
   const gate = gateOf(routes, routes);
   const closed = markdownReport(gate).replaceAll(/<\/summary>.*?<\/details>/gs, "");
-  for (const view of [briefReport(gate, { color: false }), markdownSummary(gate), closed]) {
+  for (const view of [briefReport(gate, { color: false, callerHeaders: {} }), markdownSummary(gate), closed]) {
     expect(view.trimEnd().split("\n").length).toBeLessThanOrEqual(40);
     expect(view).toMatch(/POST \/pay.*more routes/s);
   }

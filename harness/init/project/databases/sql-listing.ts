@@ -8,7 +8,9 @@ export function listingOf(migrations: readonly string[], directory: string): str
   const [first] = migrations;
   if (first === undefined || (migrations.length === 1 && versionOf(first) === undefined)) return undefined;
   const pattern = hasOwnFolder(first) ? `${dirname(dirname(first))}/*/${basename(first)}` : `${dirname(first)}/*.sql`;
-  const forward = `ls ${pattern.replace(/^\.\//, "")} | grep -Eiv '${UNDO_NAME}'`;
+  // `002_down_payments.sql` undoes something only in a project whose migrations have `up` in that place.
+  const undo = /\d[._-]up[_-]/.test(first) ? `${UNDO_NAME}|[0-9][._-]down[_-]` : UNDO_NAME;
+  const forward = `ls ${pattern.replace(/^\.\//, "")} | grep -Eiv '${undo}'`;
   const others = linesOf(forward, directory).filter((path) => /^[\w/.-]+$/.test(path) && !migrations.includes(path));
   const chosen = others.length === 0 ? forward : `${forward} | grep -Fxv -e ${others.join(" -e ")}`;
   // Flyway applies V1__a before V1_1__b. For `sort -V`, a tilde comes before all other characters.
