@@ -29,21 +29,14 @@ export class Wire {
   #kept: Buffer[] | null = null;
   /** Responses that have passed, and wait for the rest of their pipeline. */
   #joined: Buffer[] | null = null;
+  readonly #clientSent = (bytes: Buffer): void => this.#inOneWrite(() => this.#options.clientSent(bytes));
 
   constructor(client: Socket, upstream: Upstream, options: WireOptions) {
-    const { clientSent, storeSent, ended } = options;
+    const { storeSent, ended } = options;
     this.#options = options;
     const store = connect({ ...upstream, noDelay: true });
-    this.#client = client.on("data", clientSent);
-    this.#store = store.on("data", (bytes) => {
-      // A response has several messages. Each write of its own would wake the replica.
-      this.#client.cork();
-      try {
-        storeSent(bytes);
-      } finally {
-        this.#client.uncork();
-      }
-    });
+    this.#client = client.on("data", this.#clientSent);
+    this.#store = store.on("data", (bytes) => this.#inOneWrite(() => storeSent(bytes)));
     let byStore = false;
     store.once("end", () => {
       byStore = true;
@@ -63,9 +56,11 @@ export class Wire {
 
   /** From now on the client's side is encrypted. The store's side stays plain. */
   beginTls(): void {
-    const { tls, clientSent, ended } = this.#options;
-    const plain = this.#client.off("data", clientSent);
-    this.#client = new TLSSocket(plain, { isServer: true, secureContext: tls?.() }).on("data", clientSent);
+    const { tls, ended } = this.#options;
+    const plain = this.#client.off("data", this.#clientSent);
+    // The reply to the request for TLS must leave unencrypted.
+    plain.uncork();
+    this.#client = new TLSSocket(plain, { isServer: true, secureContext: tls?.() }).on("data", this.#clientSent);
     for (const event of ["error", "end"]) this.#client.on(event, () => ended(false));
   }
 
@@ -113,8 +108,20 @@ export class Wire {
   cut(): void {
     this.#kept = null;
     this.#client.uncork();
+    this.#store.uncork();
     this.#client.destroy();
     this.#store.destroy();
+  }
+
+  /** A chunk may have many messages. A write for each would cost a system call, and wake the other side. */
+  #inOneWrite(forward: () => void): void {
+    const sockets = [this.#client, this.#store];
+    for (const socket of sockets) socket.cork();
+    try {
+      forward();
+    } finally {
+      for (const socket of sockets) socket.uncork();
+    }
   }
 
   #write(bytes: Buffer): void {

@@ -7,9 +7,12 @@ export type LargeObject = Readonly<Record<"id" | "owner" | "digest" | "hex", str
 
 export const LARGE_OBJECTS = "pg_largeobject";
 
+const IS_READABLE = "pg_has_role(lomowner, 'usage')";
+export const COUNT_LARGE_OBJECTS = `select count(*) from pg_largeobject_metadata where ${IS_READABLE}`;
+
 const READ = `select oid::text as id, lomowner::regrole::text as owner, md5(bytes) as digest,
     case when md5(bytes) <> all($1) then encode(bytes, 'hex') end as hex
-  from pg_largeobject_metadata, lo_get(oid) bytes where pg_has_role(lomowner, 'usage') order by oid`;
+  from pg_largeobject_metadata, lo_get(oid) bytes where ${IS_READABLE} order by oid`;
 
 /** It fetches only the contents that `known` lacks. */
 export async function readLargeObjects(

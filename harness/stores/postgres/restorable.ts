@@ -1,8 +1,11 @@
 /** Restores a database in place, while the service keeps its connections. */
 
+import { SerialQueue } from "../../environment/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
 import { restoringLargeObjects } from "./large-objects.ts";
+import { literalOf } from "./literal.ts";
+import { NO_FUNCTION } from "./quick-reading.ts";
 import { type RenewedSession, renewedSession } from "./renewed-session.ts";
 import { type RestoredTable, readSchema, type Sequence } from "./restored-schema.ts";
 import { PostgresSession } from "./session.ts";
@@ -14,6 +17,8 @@ const SETTINGS = `
   set session_replication_role = replica; set lock_timeout = ${RESTORE_LOCK_MS}; set statement_timeout = 0;
   set timezone = 'UTC'; set datestyle = 'ISO'; set extra_float_digits = 3; set row_security = off;
   set jit = off; set max_parallel_workers_per_gather = 0; set synchronize_seqscans = off; set synchronous_commit = off`;
+
+const BEGIN = "begin isolation level repeatable read";
 
 const NO_PRIVILEGE = "42501";
 /** The service has changed a row, or dropped a table, since the transaction began. */
@@ -37,6 +42,8 @@ export async function openRestorable(url: string, signal: AbortSignal): Promise<
 
 class RestorableDatabase implements RestorableStore {
   readonly #sessions: RenewedSession;
+  /** Each reading builds on the one before it. */
+  readonly #queue = new SerialQueue();
   #session: PostgresSession;
   #reader: StateReader;
 
@@ -47,12 +54,12 @@ class RestorableDatabase implements RestorableStore {
   }
 
   read(): Promise<StoreState> {
-    return this.#inTransaction(() => this.#reader.read());
+    return this.#attempt(async () => (await this.#reader.readQuickly()) ?? this.#readInFull());
   }
 
   write(state: StoreState): Promise<void> {
-    return this.#inTransaction(async () => {
-      const present = await this.#reader.read();
+    return this.#attempt(async () => {
+      const present = (await this.#reader.readQuickly(BEGIN)) ?? (await this.#reader.read());
       const { tables, sequences } = this.#reader.schema;
       const ofTables = tables.flatMap((table) => {
         const rewrite = rewriteOf(present.tables.get(table.name), state.tables.get(table.name));
@@ -70,7 +77,7 @@ class RestorableDatabase implements RestorableStore {
         marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
       );
       await this.#session.query(
-        [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying].join(";"),
+        [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying, "commit"].join(";"),
       );
     });
   }
@@ -80,16 +87,27 @@ class RestorableDatabase implements RestorableStore {
     await this.#sessions[Symbol.asyncDispose]();
   }
 
-  async #inTransaction<Value>(work: () => Promise<Value>): Promise<Value> {
-    let value: Value | undefined;
-    await this.#followSession();
-    await this.#reader.watchLargeTables();
-    await tryAgainOn(OVERTAKEN, async () => {
-      await this.#session.query("begin isolation level repeatable read");
-      // After an error, the server takes this for a rollback.
-      value = await work().finally(() => this.#session.query("commit"));
+  async #readInFull(): Promise<StoreState> {
+    await this.#session.query(BEGIN);
+    const state = await this.#reader.read();
+    await this.#session.query("commit");
+    return state;
+  }
+
+  /** Rolls back if `work` fails, and repeats it if the service has interfered. */
+  #attempt<Value>(work: () => Promise<Value>): Promise<Value> {
+    return this.#queue.run(async () => {
+      let value: Value | undefined;
+      await this.#followSession();
+      await tryAgainOn([...OVERTAKEN, ...NO_FUNCTION], async () => {
+        await this.#reader.prepare();
+        value = await work().catch(async (error: unknown) => {
+          await this.#session.query("rollback");
+          throw error;
+        });
+      });
+      return value as Value;
     });
-    return value as Value;
   }
 
   /** A crash empties unlogged tables, and the log of writes is one. So a new reader reads all rows again. */
@@ -121,8 +139,4 @@ class RestorableDatabase implements RestorableStore {
     const limit = next > BigInt(max) ? max : next < BigInt(min) ? min : null;
     return `select setval(${literalOf(stored)}, ${limit ?? next}, ${limit !== null})`;
   }
-}
-
-function literalOf(text: string): string {
-  return `E'${text.replace(/['\\]/g, "$&$&")}'`;
 }

@@ -25,6 +25,9 @@ const GRANTS = `do $$ declare one record; begin
   loop execute format('grant %s to current_user with inherit %s', one.name, one.is_limited::text); end loop;
 end $$`;
 
+/** The role may exist, and after a crash it still owns its temporary function. */
+const CREATE_KEEPER = `do $$ begin if to_regrole('${KEEPER}') is null then create role ${KEEPER}; end if; end $$`;
+
 /** `alter role` refuses to do this for the first user of a server. */
 const SET_RIGHTS = "update pg_authid set rolsuper = $2, rolbypassrls = $2 where rolname = $1";
 /** A prepared statement keeps its plan, with or without policies, until a schema changes. */
@@ -41,8 +44,8 @@ export async function openRowSecurity(
   if (!mayChangeUsers)
     return `the row security of ${tables.join(", ")} does not apply to a superuser: give the service another user`;
   const { username, password } = new URL(url);
-  await own.query(`${GRANTS}; drop role if exists ${KEEPER};
-    create role ${KEEPER} superuser login password ${own.escapeLiteral(password || KEEPER)}`);
+  await own.query(`${GRANTS}; ${CREATE_KEEPER};
+    alter role ${KEEPER} superuser login password ${own.escapeLiteral(password || KEEPER)}`);
   const keeperUrl = Object.assign(new URL(url), { username: KEEPER }).href;
   // Without the signal, because an interrupted run must give the rights back too.
   const keeper = await renewedSession(() => PostgresSession.open(keeperUrl));

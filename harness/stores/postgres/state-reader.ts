@@ -6,9 +6,17 @@ import { typesOf } from "../column-types.ts";
 import { LOGGED_WRITES_MAX, SharedRows, SMALL_TABLE_ROWS, worthWatching } from "../restoring.ts";
 import { RowBudget, type TableSize } from "../row-budget.ts";
 import { KnownTable } from "./known-table.ts";
-import { LARGE_OBJECTS, type LargeObject, largeObjectTable, readLargeObjects } from "./large-objects.ts";
+import {
+  COUNT_LARGE_OBJECTS,
+  LARGE_OBJECTS,
+  type LargeObject,
+  largeObjectTable,
+  readLargeObjects,
+} from "./large-objects.ts";
+import { type Cells, QuickReading } from "./quick-reading.ts";
 import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema } from "./restored-schema.ts";
 import type { PostgresSession } from "./session.ts";
+import { conditionOf, hasOwnPages, listOf, selectMarkOf, selectNextOf, selectOf, VERSION } from "./table-queries.ts";
 import { WriteLog } from "./write-log.ts";
 
 interface Known {
@@ -24,9 +32,6 @@ interface Known {
 /** Applies what was fetched. A reading that fails halfway must leave nothing behind. */
 type Update = () => void;
 
-/** Names one version of one row: an update gives it another. */
-const VERSION = "concat_ws(' ', ctid, tableoid, xmin)";
-
 /** A refresh changes the mark. */
 type View = Readonly<Record<"stored" | "mark", string>>;
 
@@ -40,7 +45,6 @@ export interface Hidden {
 const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_class
   where relkind = 'm' and relispopulated order by oid`;
 
-/** A table with partitions has no pages of its own, so it must not be among these. */
 const UNUSED = "select array(select id::text from unnest($1::oid[]) id where pg_relation_size(id) = 0) as ids";
 
 /** The driver keeps a whole result in a form that takes several times its memory. */
@@ -52,6 +56,7 @@ export class StateReader implements AsyncDisposable {
   readonly #session: PostgresSession;
   readonly #known = new Map<string, Known>();
   readonly #log: WriteLog;
+  readonly #quick: QuickReading;
   readonly #budget = new RowBudget();
   readonly #shared = new SharedRows();
   readonly #cells = new LargeCells();
@@ -63,16 +68,39 @@ export class StateReader implements AsyncDisposable {
   #tables: ReadonlyMap<string, TableState> = new Map();
   #snapshot = "";
   #schemaMark = "";
+  /** The value of `#guard` at the last full reading. Null: any commit needs another full reading. */
+  #guardValue: string | null = null;
 
   constructor(session: PostgresSession) {
     this.#session = session;
     this.#log = new WriteLog(session);
+    this.#quick = new QuickReading(session);
   }
 
   /** Call it before the transaction of a reading. */
-  async watchLargeTables(): Promise<void> {
+  async prepare(): Promise<void> {
     const unwatched = this.schema.tables.filter(({ name }) => this.#known.get(name)?.trigger === undefined);
     await this.#log.watch(worthWatching(unwatched, ({ name }) => this.#tables.get(name)?.rows.size ?? 0));
+    if (this.#snapshot === "") return;
+    await this.#quick.define(this.schema, { guard: this.#guard, hasLoggedWrites: this.#log.hasWrites });
+  }
+
+  /** Runs the statements of `before`, and reads in the same round trip. Null: the change needs `read`. */
+  async readQuickly(...before: readonly string[]): Promise<StoreState | null> {
+    const marks = this.schema.tables.map(({ name }) => {
+      const known = this.#known.get(name);
+      return known?.trigger === undefined ? (known?.mark ?? "unknown") : null;
+    });
+    const last = { snapshot: this.#snapshot, guard: this.#guardValue, marks };
+    const found = await this.#quick.since(this.schema, last, before);
+    if (found === null) return null;
+    const changed = found.tables.map((one) => ({ ...one, table: this.schema.tables[one.at] as RestoredTable }));
+    await this.#budget.admit(changed.map(({ table, rows }) => this.#sizeOf(table, rows.length)));
+    for (const { table, mark, rows } of changed)
+      this.#replace(table, mark, new Map(rows.map((cells) => [cells[0], this.#rowOf(table, cells)])));
+    if (changed.length > 0) this.#collectTables();
+    this.#snapshot = found.snapshot;
+    return this.#stateWith(found.next);
   }
 
   /** Call it in a transaction with repeatable reads. */
@@ -80,23 +108,19 @@ export class StateReader implements AsyncDisposable {
     // The end of any transaction that wrote changes this text.
     const { snapshot } = (await this.#session.query("select txid_current_snapshot()::text as snapshot")).rows[0];
     if (snapshot !== this.#snapshot) {
-      await this.#readSchema();
+      this.#guardValue = null;
+      const [schemaMark, guard = null] = await this.#values([SCHEMA_MARK, `select ${this.#guard}`]);
+      await this.#readSchema(schemaMark ?? "");
       this.hidden = {
         views: (await this.#session.query<View>({ name: "views", text: VIEWS })).rows,
         largeObjects: await readLargeObjects(this.#session, this.hidden.largeObjects),
       };
       await this.#readTables();
       this.#snapshot = snapshot;
+      // The guard does not cover the contents of large objects.
+      if (this.hidden.largeObjects.length === 0) this.#guardValue = guard;
     }
-    const { sequences } = this.schema;
-    const next = await this.#values(
-      sequences.map(({ stored, step }) => `select last_value::numeric + is_called::int * ${step} from ${stored}`),
-    );
-    return {
-      tables: this.#tables,
-      hidden: this.hidden,
-      counters: new Map(sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)])),
-    };
+    return this.#stateWith(await this.#values(this.schema.sequences.map(selectNextOf)));
   }
 
   /** A condition for these rows of the last reading. */
@@ -114,8 +138,18 @@ export class StateReader implements AsyncDisposable {
     await this.#log[Symbol.asyncDispose]();
   }
 
-  async #readSchema(): Promise<void> {
-    const { mark } = (await this.#session.query({ name: "schema", text: SCHEMA_MARK })).rows[0];
+  /** An expression that changes with the schema, the views, the number of large objects, and the triggers of the log. */
+  get #guard(): string {
+    const queries = [SCHEMA_MARK, VIEWS, COUNT_LARGE_OBJECTS, ...this.#log.guards];
+    return `concat(${queries.map((query) => `array(select one::text from (${query}) one)`)})`;
+  }
+
+  #stateWith(next: readonly (string | null)[]): StoreState {
+    const counters = new Map(this.schema.sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)]));
+    return { tables: this.#tables, hidden: this.hidden, counters };
+  }
+
+  async #readSchema(mark: string): Promise<void> {
     if (mark === this.#schemaMark) return;
     this.schema = await readSchema(this.#session);
     this.#schemaMark = mark;
@@ -137,12 +171,12 @@ export class StateReader implements AsyncDisposable {
       else if (written !== undefined) updates.push(await this.#readWritten(table, known, written));
     }
     for (const update of [...updates, ...(await this.#scan(scanned))]) update();
-    const tables = new Map<string, TableState>();
-    for (const { name, id } of this.schema.tables) {
-      const known = this.#known.get(name) as Known;
-      known.trigger = marks.get(id);
-      tables.set(name, known.table.state);
-    }
+    for (const { name, id } of this.schema.tables) (this.#known.get(name) as Known).trigger = marks.get(id);
+    this.#collectTables();
+  }
+
+  #collectTables(): void {
+    const tables = new Map(this.schema.tables.map(({ name }) => [name, (this.#known.get(name) as Known).table.state]));
     const { largeObjects } = this.hidden;
     if (largeObjects.length > 0)
       tables.set(LARGE_OBJECTS, largeObjectTable(largeObjects, tables, this.#tables.get(LARGE_OBJECTS)));
@@ -151,8 +185,7 @@ export class StateReader implements AsyncDisposable {
 
   /** The ids of the tables that still have no page. Most tables of a large product never get one. */
   async #unusedTables(): Promise<ReadonlySet<string>> {
-    const isEmpty = ({ name, source }: RestoredTable) =>
-      source.startsWith("only ") && this.#known.get(name)?.mark === "";
+    const isEmpty = (table: RestoredTable) => hasOwnPages(table) && this.#known.get(table.name)?.mark === "";
     const ids = this.schema.tables.filter(isEmpty).map(({ id }) => id);
     const { rows } = await this.#session.query<{ ids: string[] }>({ name: "unused", text: UNUSED, values: [ids] });
     return new Set(rows[0]?.ids);
@@ -166,11 +199,7 @@ export class StateReader implements AsyncDisposable {
   }
 
   async #scan(tables: readonly RestoredTable[]): Promise<readonly Update[]> {
-    const marks = await this.#values(
-      tables.map(
-        ({ source }) => `select count(*) || ' ' || sum(hashtidextended(ctid, hashtext(xmin::text))) from ${source}`,
-      ),
-    );
+    const marks = await this.#values(tables.map(selectMarkOf));
     const changed = tables
       .map((table, at) => ({ table, mark: marks[at] ?? "", rows: Number.parseInt(marks[at] ?? "0", 10) }))
       .filter(({ table, mark }) => this.#known.get(table.name)?.mark !== mark);
@@ -213,7 +242,6 @@ export class StateReader implements AsyncDisposable {
   }
 
   async #readWhole(table: RestoredTable, mark: string | null, count: number): Promise<Update> {
-    const { name, key, columns, unique } = table;
     const versions = new Map<string, Row>();
     if (count > BATCH_ROWS) {
       await this.#session.query(`declare whole no scroll cursor for ${selectOf(table)}`);
@@ -221,11 +249,14 @@ export class StateReader implements AsyncDisposable {
         await this.#fetch(table, `fetch ${BATCH_ROWS} whole`, versions);
       await this.#session.query("close whole");
     } else if (count > 0) await this.#fetch(table, selectOf(table), versions);
-    return () => {
-      const fetched = tableOf([...versions.values()], key, this.#tables.get(name), typesOf(columns), unique);
-      const known = new KnownTable(withRowMap(fetched, this.#shared.of(name, fetched.rows)), versions);
-      this.#known.set(name, { table: known, definition: this.#definitions.get(table) ?? "", mark, trigger: undefined });
-    };
+    return () => this.#replace(table, mark, versions);
+  }
+
+  #replace(table: RestoredTable, mark: string | null, versions: Map<string, Row>): void {
+    const { name, key, columns, unique } = table;
+    const fetched = tableOf([...versions.values()], key, this.#tables.get(name), typesOf(columns), unique);
+    const known = new KnownTable(withRowMap(fetched, this.#shared.of(name, fetched.rows)), versions);
+    this.#known.set(name, { table: known, definition: this.#definitions.get(table) ?? "", mark, trigger: undefined });
   }
 
   /** It is fetched whole, because the order of its rows counts. */
@@ -234,13 +265,14 @@ export class StateReader implements AsyncDisposable {
   }
 
   async #fetch(table: RestoredTable, text: string, into: Map<string, Row>): Promise<void> {
-    for (const row of (await this.#session.query({ text, rowMode: "array" })).rows) {
-      if (row.some(isLargeCell)) this.#withFiles.add(table.name);
-      into.set(
-        row[0],
-        Object.fromEntries(table.columns.map(({ name }, at) => [name, this.#cells.shared(row[at + 1])])),
-      );
+    for (const cells of (await this.#session.query<[...Cells]>({ text, rowMode: "array" })).rows) {
+      if (cells.some(isLargeCell)) this.#withFiles.add(table.name);
+      into.set(cells[0], this.#rowOf(table, cells));
     }
+  }
+
+  #rowOf({ columns }: RestoredTable, cells: Cells): Row {
+    return Object.fromEntries(columns.map(({ name }, at) => [name, this.#cells.shared(cells[at + 1] ?? null)]));
   }
 
   #sizeOf({ name, columns, source }: RestoredTable, rows: number): TableSize {
@@ -253,18 +285,9 @@ export class StateReader implements AsyncDisposable {
   /** One value of each query. The statement is prepared, because planning it takes longer than running it. */
   async #values(queries: readonly string[]): Promise<readonly (string | null)[]> {
     if (queries.length === 0) return [];
-    const text = `select to_json(array[${queries.map((query) => `(${query})`)}]::text[]) as list`;
+    const text = `select ${listOf(queries)} as list`;
     const name = this.#prepared.get(text) ?? `values ${this.#prepared.size}`;
     this.#prepared.set(text, name);
     return (await this.#session.query({ name, text })).rows[0].list;
   }
-}
-
-function selectOf({ columns, source }: RestoredTable): string {
-  return `select ${VERSION}, ${columns.map(({ quoted }) => `${quoted}::text`)} from ${source}`;
-}
-
-function conditionOf(versions: readonly string[]): string {
-  const places = versions.map((version) => `"${version.split(" ")[0]}"`);
-  return `ctid = any('{${places}}'::tid[]) and ${VERSION} = any('{${versions.map((version) => `"${version}"`)}}'::text[])`;
 }

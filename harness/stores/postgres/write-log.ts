@@ -24,6 +24,7 @@ export class WriteLog implements AsyncDisposable {
   readonly #name = `${WRITE_LOG}${randomBytes(4).toString("hex")}`;
   readonly #tries = new Map<string, number>();
   #isMade = false;
+  #hasTriggers = false;
 
   constructor(session: PostgresSession) {
     this.#session = session;
@@ -48,22 +49,31 @@ export class WriteLog implements AsyncDisposable {
     if (!this.#isMade) return { marks: new Map(), versions: new Map() };
     const triggers = await this.#session.query<{ id: string; mark: string }>({
       name: "triggers",
-      text: `select left(encode(tgargs, 'escape'), -4) as id, string_agg(xmin::text, ' ' order by oid) as mark
-        from pg_trigger where tgname = '${this.#name}' group by 1 having bool_and(tgenabled = 'A')`,
+      text: this.#triggers,
     });
     const marks = new Map(triggers.rows.map(({ id, mark }) => [id, mark]));
+    this.#hasTriggers = marks.size > 0;
     // The service may have dropped the log.
     if (marks.size === 0) return { marks, versions: new Map() };
     const { rows } = await this.#session.query<{ id: string; versions: string[] }>({
       name: "writes",
-      text: `select id, versions from ${this.#name}.writes
-        where xid >= txid_snapshot_xmin($1) and not txid_visible_in_snapshot(xid, $1) limit ${LOGGED_WRITES_MAX}`,
+      text: `${this.#writes} limit ${LOGGED_WRITES_MAX}`,
       values: [snapshot],
     });
     const byTable = [...grouped(rows, ({ id }) => id)].map(
       ([id, own]) => [id, own.flatMap((one) => one.versions)] as const,
     );
     return { marks, versions: rows.length === LOGGED_WRITES_MAX ? null : new Map(byTable) };
+  }
+
+  /** Queries whose rows change when a trigger comes, goes, or is touched. */
+  get guards(): readonly string[] {
+    return this.#isMade ? [this.#triggers] : [];
+  }
+
+  /** A condition: the log has a write that the snapshot `$1` did not see. It is valid while `guards` stay the same. */
+  get hasWrites(): string {
+    return this.#hasTriggers ? `exists(${this.#writes})` : "false";
   }
 
   /** A statement that deletes what a reading with this snapshot has seen. */
@@ -74,6 +84,16 @@ export class WriteLog implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     // What stays does no harm, and ends with the database.
     if (this.#isMade) await this.#session.query(`drop schema ${this.#name} cascade`).catch(() => undefined);
+  }
+
+  get #triggers(): string {
+    return `select left(encode(tgargs, 'escape'), -4) as id, string_agg(xmin::text, ' ' order by oid) as mark
+      from pg_trigger where tgname = '${this.#name}' group by 1 having bool_and(tgenabled = 'A') order by 1`;
+  }
+
+  get #writes(): string {
+    return `select id, versions from ${this.#name}.writes
+      where xid >= txid_snapshot_xmin($1::txid_snapshot) and not txid_visible_in_snapshot(xid, $1::txid_snapshot)`;
   }
 
   get #making(): string {

@@ -1,0 +1,28 @@
+/** Counts the queries and the socket writes of this thread. They still happen as usual. */
+import { Socket } from "node:net";
+import { PostgresSession } from "../../stores/postgres/session.ts";
+
+export interface Trips {
+  /** Our own round trips to PostgreSQL. */
+  readonly queries: number;
+  /** With those of the queries, the proxies, the mocks, and the requests. */
+  readonly writes: number;
+}
+
+export async function countTrips(work: () => Promise<unknown>): Promise<Trips> {
+  using queries = countCalls(PostgresSession.prototype, "query");
+  using single = countCalls(Socket.prototype, "_write");
+  using gathered = countCalls(Socket.prototype, "_writev");
+  await work();
+  return { queries: queries.count, writes: single.count + gathered.count };
+}
+
+function countCalls(prototype: object, method: string): { count: number } & Disposable {
+  const original = Reflect.get(prototype, method);
+  const counter = { count: 0, [Symbol.dispose]: () => void Reflect.set(prototype, method, original) };
+  Reflect.set(prototype, method, function (this: unknown, ...values: unknown[]) {
+    counter.count += 1;
+    return Reflect.apply(original, this, values);
+  });
+  return counter;
+}
