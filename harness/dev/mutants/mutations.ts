@@ -9,6 +9,7 @@ import {
   withoutUnique,
 } from "./operators/guards.ts";
 import { withoutFingerprintField, withoutKeyPart } from "./operators/parts.ts";
+import { withErrorAsDecline, withLossyReplay, withStoredRefusal } from "./operators/responses.ts";
 import { edited, type Operator, sourceOf } from "./operators/source.ts";
 import {
   outsideTransaction,
@@ -38,6 +39,7 @@ export const OPERATORS: Readonly<Record<string, readonly Operator[]>> = {
   fingerprint: [withoutFingerprintField],
   swallow: [withSwallowedError],
   swap: [withSwappedSteps, withSwappedChecks],
+  response: [withLossyReplay, withStoredRefusal, withErrorAsDecline],
 };
 
 export function mutationsOf(path: string, text: string): readonly Mutation[] {

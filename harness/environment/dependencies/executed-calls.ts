@@ -29,9 +29,10 @@ export class ExecutedCalls implements RestorableStore {
   readonly #byKey = new SavedMap<Effect>();
   /** The last PUT or DELETE of each URL. */
   readonly #byUrl = new SavedMap<Effect>();
-  #notes: Required<Pick<StoreState, "guesses" | "mergedCalls" | "mismatchedCalls">> = {
+  #notes: Required<Pick<StoreState, "guesses" | "mergedCalls" | "mergedFields" | "mismatchedCalls">> = {
     guesses: [],
     mergedCalls: [],
+    mergedFields: {},
     mismatchedCalls: [],
   };
 
@@ -79,7 +80,8 @@ export class ExecutedCalls implements RestorableStore {
 
   /** The same handler, with ids that follow from the state. It adds the row as soon as the call takes effect. */
   recording(handler: Handler, call: SeenCall, row: CallRow): Handler {
-    const key = call.undeclaredKey ?? (handler.isForwarded ? call.key : null);
+    const undeclaredKey = call.undeclaredKey ?? (call.eventIdField && call.digest);
+    const key = undeclaredKey ?? (handler.isForwarded ? call.key : null);
     const keyed = key === null || call.noun === null ? null : `${call.route} ${key}`;
     const earlier = (): Effect | undefined => {
       const last = this.#byUrl.get(row.url);
@@ -93,8 +95,7 @@ export class ExecutedCalls implements RestorableStore {
       const executed = value instanceof Promise ? await value : value;
       if (executed.result !== "executed" || call.noun === null) return executed;
       const isSameWrite = this.#byUrl.get(row.url)?.digest === call.digest;
-      if (earlier() !== undefined && call.undeclaredKey !== undefined && !isSameWrite)
-        this.#notes = { ...this.#notes, mergedCalls: [...this.#notes.mergedCalls, siteOf(call)] };
+      if (earlier() !== undefined && undeclaredKey !== undefined && !isSameWrite) this.#noteMerged(call);
       if (earlier() !== undefined) return executed;
       if (keyed !== null) this.#byKey.set(keyed, effect);
       if (/^(PUT|DELETE) /.test(call.route)) this.#byUrl.set(row.url, effect);
@@ -102,6 +103,14 @@ export class ExecutedCalls implements RestorableStore {
       return executed;
     };
     return { ...handler, execute };
+  }
+
+  #noteMerged(call: SeenCall): void {
+    const mergedFields = {
+      ...this.#notes.mergedFields,
+      ...(call.eventIdField && { [siteOf(call)]: call.eventIdField }),
+    };
+    this.#notes = { ...this.#notes, mergedCalls: [...this.#notes.mergedCalls, siteOf(call)], mergedFields };
   }
 
   #add(call: SeenCall, row: Row): void {

@@ -27,6 +27,10 @@ export interface Arrival extends Route {
   /** The process that made it, if that is no replica and has addresses of its own. */
   readonly worker?: string | undefined;
   readonly names: readonly string[];
+  /** Journeys only: aborted when the service no longer waits for the response. */
+  readonly left?: AbortSignal;
+  /** The field with the id of the event that the call delivers, if the target file does not say how the receiver treats a repeat. */
+  readonly eventIdField?: string | undefined;
 }
 
 export interface SeenCall extends Arrival {

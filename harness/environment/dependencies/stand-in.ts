@@ -22,6 +22,7 @@ import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
 import { subjectOf } from "./call-subject.ts";
 import { executedBy, handlerOf, isRead, routeOf } from "./declared-routes.ts";
+import { eventIdFieldIn } from "./event-id.ts";
 import { callRow, ExecutedCalls } from "./executed-calls.ts";
 import { ForwardedCalls } from "./forwarded-calls.ts";
 import { asStep } from "./held-call.ts";
@@ -105,6 +106,11 @@ export class StandIn {
       marker: handler?.marker,
       ...(typeof caller === "string" ? { replica: null, worker: caller } : { replica: caller }),
       names: namesInCall(request, text),
+      ...(this.#executed && { left: request.left }),
+      ...(!this.file.preset &&
+        !keyPlace &&
+        !usualKey &&
+        !this.file.ignoresKeys && { eventIdField: eventIdFieldIn(fields) }),
     });
     try {
       if (handler === null) return { call, reaction: this.#refuse(call, "undeclared") };

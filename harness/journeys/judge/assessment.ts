@@ -4,10 +4,11 @@ import { byRanks } from "../../core/by-ranks.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
+import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
-import { type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
+import { rated, type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
 
 export interface WeighedDifference extends Weight {
   readonly difference: StateDifference;
@@ -30,7 +31,11 @@ const LEVELS = ["failure", "question", "note"] as const;
 /** Judges a trial against its closest baseline. Returns undefined if no suitable baseline was run. */
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
   const failed = trial.end.unknownCall ? undefined : afterFinalFailure(group, trial);
-  if (failed !== undefined) return { ...weighed(failed), response: null };
+  if (failed !== undefined) {
+    const misled =
+      failed.differences.length === 0 && trial.fault?.form !== "outage" ? misledClientIn(failed, true) : null;
+    return { ...weighed(failed), response: rated(misled, failed, true) };
+  }
   const { beforeRepeat } = trial.end;
   const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
   // A mock had to guess a response, which may have caused the differences.

@@ -11,6 +11,7 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../model/run/state-changes.ts";
+import { isTrulyReversed } from "./client/refused-work.ts";
 import { isListedIn, varyingIn } from "./differences.ts";
 import { cleanOf, hasSuccess, writesOfRequest } from "./right-ends.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
@@ -25,9 +26,11 @@ const CONFLICT = 409;
  */
 export function afterFinalFailure(group: RouteGroup, trial: RouteTrial): Comparison | undefined {
   const { form, place } = trial.fault ?? {};
-  const clean = (form === "decline" || form === "outage") && cleanOf(group, [group.name], trial.story);
+  const isReversed = trial.fault !== undefined && isTrulyReversed(group, trial);
+  const clean = (isReversed || form === "decline" || form === "outage") && cleanOf(group, [group.name], trial.story);
   if (!clean) return undefined;
   const whole = compared(group, trial, clean, true);
+  if (isReversed) return { ...whole, differences: whole.differences.filter((one) => isMovedBalance(group, one)) };
   const callsIn = (all: readonly StateChange[]): number => all.filter((one) => one.place === place).length;
   const surplus = callsIn(trial.end.changes) - callsIn(clean.end.changes);
   if (form === "decline")
@@ -69,4 +72,10 @@ function movedByRetries({ group, trial }: Comparison): readonly StateDifference[
   return differencesBetween(changes, decline.changes, varyingIn(group, trial)).filter(
     (one) => isOtherNumber(group, one) && counts(one) && !isUndone(one),
   );
+}
+
+/** Whether a balance differs both from the baseline and from its value before the request. */
+function isMovedBalance(group: RouteGroup, difference: StateDifference): boolean {
+  if (difference.side !== "other" || difference.change.kind !== "update") return false;
+  return isOtherNumber(group, difference) && difference.actual !== difference.change.was?.[difference.column];
 }

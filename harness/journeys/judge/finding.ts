@@ -12,6 +12,10 @@ export interface Finding {
   readonly work: keyof typeof WEIGHTS;
   readonly actual: string;
   readonly expected: string;
+  /** Set if `actual` says what the client heard and what really happened, so that it can head the failure. */
+  readonly isHeadline?: true;
+  /** The table in which a declined request has left a reservation, which a later sweep may release. */
+  readonly reservedIn?: string | undefined;
   /** The response field whose amount differs between the first response and a replay. */
   readonly field?: string;
 }

@@ -150,11 +150,13 @@ const CASES: Record<string, readonly Case[]> = {
     keyed([order()], { onceBy: { A: "field" } }),
     keyed([order()], { onceBy: { A: "field" }, isPlainKey: true }),
   ),
-  "refused-retry": under(played("A500 A400", [], FAULT), keyless([order()]), keyed([order()])),
-  "stored-failure": on(
-    keyed([order()]),
-    ...["A402 A402", "A500 A409", "A500 A500"].map((told) => played(told, [order({ status: "failed" })], FAULT)),
-  ),
+  "true-refusal": [
+    ...on(
+      keyed([order()]),
+      ...["A402 A402", "A500 A409", "A500 A500"].map((told) => played(told, [order({ status: "failed" })], FAULT)),
+    ),
+    ...under(played("A500 A400", [], FAULT), keyed([order()])),
+  ],
   "healed-refusal": on(
     keyed([order()]),
     played("A500 A409", [], FAULT, { healedBy: "B" }),

@@ -6,6 +6,7 @@
 
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
+import { fallbackIn } from "./fallbacks.ts";
 import { isCallOfPausedOwner, isSecondCharge, mayMoveMoney } from "./keyless-calls.ts";
 import { meaningOfOrder } from "./other-order.ts";
 import { hasSuccess } from "./right-ends.ts";
@@ -57,10 +58,9 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "sometimes",
     level: "note",
-    when: "A write is missing, and `tables.sometimes` names it",
-    because: "`tables.sometimes` allows that",
-    applies: ({ group, difference }) =>
-      difference.side === "missing" && isListedIn(group.rules.sometimes ?? [], difference),
+    when: "A write is missing, and `tables.sometimes` names it. Or the service falls back after a failed call that is `optional`",
+    because: "the target file allows that",
+    applies: (context) => isSometimesMissing(context) || fallbackIn(context) === "optional",
   },
   {
     id: "counted",
@@ -92,7 +92,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "retry-mark",
     level: "note",
-    when: "The row of a key or a job differs only in its count of attempts or its last error",
+    when: "The row of a key or a job differs only in its count of attempts, its version, or its last error. An audit row about that row may differ too",
     because: "the row notes its own tries",
     applies: isMarkOfRetry,
   },
@@ -185,6 +185,13 @@ export const POLICY: readonly Rule<Case>[] = [
     when: "A later webhook or scheduled task of the journey repairs the difference",
     because: "a later request repairs it",
     applies: ({ trial }) => trial.end.healedBy !== undefined,
+  },
+  {
+    id: "fallback",
+    level: "question",
+    when: "A call fails, and the request succeeds with another result that loses and doubles no amount",
+    because: "it may be an intended fallback",
+    applies: (context) => fallbackIn(context) === "open",
   },
   {
     id: "priced-try",
@@ -316,4 +323,8 @@ function isCall({ difference }: Case): boolean {
  */
 function runsAgain({ group }: Case): boolean {
   return !promisesOnce(group) && group.facts.repeat?.effect === "runs-again";
+}
+
+function isSometimesMissing({ group, difference }: Case): boolean {
+  return difference.side === "missing" && isListedIn(group.rules.sometimes ?? [], difference);
 }

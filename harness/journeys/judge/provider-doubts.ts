@@ -48,13 +48,15 @@ function ofResponse({ words, end: { unknownCall } }: RouteTrial): readonly Quest
 function ofKeys(trial: RouteTrial): readonly Question[] {
   return (trial.end.unknownCall ? [] : avoidableRepeatsIn(trial)).map((site) => {
     const { dependency } = routeAt(site);
+    const field = trial.end.mergedFields?.[site];
+    const place = field === undefined ? "header: Idempotency-Key" : `body: ${JSON.stringify(field)}`;
     return {
       name: `the keys of ${dependency}`,
       isAboutProvider: true,
       harms: ["twice"],
-      message: `after ${trial.words}, the service repeats ${site} with the same Idempotency-Key. Does the provider honour it?`,
+      message: `after ${trial.words}, the service repeats ${site} with the same ${field?.slice(1) ?? "Idempotency-Key"}. Does the provider honour it?`,
       choices: [
-        { when: "if it does", line: `dependencies.${dependency}.key: { header: Idempotency-Key }` },
+        { when: "if it does", line: `dependencies.${dependency}.key: { ${place} }` },
         { when: "if it executes each call", line: `dependencies.${dependency}.ignoresKeys: true` },
       ],
     };

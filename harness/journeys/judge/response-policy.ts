@@ -1,4 +1,5 @@
 /** Rates the responses that no fault-free baseline explains. The first matching rule decides. */
+import { formIn } from "../../model/run/route-identity.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
@@ -14,6 +15,8 @@ interface Case extends Comparison {
   readonly field?: string | undefined;
   /** Whether the stored state is acceptable, which means that none of its differences is a failure. */
   readonly isRight: boolean;
+  /** Whether the model of the operation, in client/, has found a response that is not true. */
+  readonly isMisled?: true | undefined;
 }
 
 export const RESPONSE_POLICY: readonly Rule<Case>[] = [
@@ -21,26 +24,24 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     id: "key-in-field",
     level: "note",
     when: "A used key succeeds with another payload, but the key is a field such as `message_id`, which may only name an object",
-    applies: ({ kind, group: { name, facts } }) =>
-      kind === "not-refused" && facts.onceBy[name] !== "header" && !facts.isPlainKey && facts.answer !== "once",
+    applies: ({ kind, trial, group: { name, facts } }) =>
+      kind === "not-refused" &&
+      !formIn(trial) &&
+      facts.onceBy[name] !== "header" &&
+      !facts.isPlainKey &&
+      facts.answer !== "once",
   },
   {
-    id: "refused-retry",
+    id: "true-refusal",
     level: "note",
-    when: 'After a fault, a request that does not promise "once" keeps getting a 4xx, and has done all of its work or none',
-    applies: (context) => hasAllWorkOrNone(context) && !isBroken(context) && !promisesOnce(context.group),
-  },
-  {
-    id: "stored-failure",
-    level: "note",
-    when: "After a fault, each retry gets a stored refusal, and no amount has changed and no call was made. This does not excuse a 409, a 5xx, a webhook, or a provider's 429",
-    applies: (context) => isUndone(context) && isStoredFailure(context) && context.trial.fault?.form !== "throttle",
+    when: 'After a fault, each retry gets a stored refusal, and no amount has changed and no call was made. This does not excuse a 409, a 5xx, a webhook, or a provider\'s 429. A request that does not promise "once" may keep getting any 4xx, if it has done all of its work or none',
+    applies: (context) => !context.isMisled && (isStoredFailure(context) || isKeylessRefusal(context)),
   },
   {
     id: "healed-refusal",
     level: "note",
     when: "After a fault, each retry is refused, and a later webhook or scheduled run completes the work",
-    applies: (context) => isUndone(context) && context.trial.end.healedBy !== undefined,
+    applies: (context) => !context.isMisled && isUndone(context) && context.trial.end.healedBy !== undefined,
   },
   {
     id: "two-deletes",
@@ -66,10 +67,16 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
     when: "A retry gets another amount than the first response, and you have not marked the route as `once`",
     applies: ({ field, group }) => field !== undefined && group.facts.answer !== "once",
   },
-  { id: "response", level: "failure", when: "The responses differ in any other way", applies: () => true },
+  {
+    id: "response",
+    level: "failure",
+    when: "The responses [mislead the client](journeys.md#what-the-client-is-told), or differ in any other way",
+    applies: () => true,
+  },
 ];
 
-function hasAllWorkOrNone(context: Case): boolean {
+function isKeylessRefusal(context: Case): boolean {
+  if (isBroken(context) || promisesOnce(context.group)) return false;
   return context.kind === "refused-despite-effect" || (isUndone(context) && leftBy(context).length === 0);
 }
 
@@ -88,6 +95,7 @@ function isBroken({ trial }: Case): boolean {
 
 function isStoredFailure(context: Case): boolean {
   const { group, trial } = context;
+  if (!isUndone(context) || trial.fault?.form === "throttle") return false;
   const isFinal = !isBroken(context) && trial.end.responses.at(-1)?.status !== 409;
   const hasEffect = leftBy(context).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
   const storesOnlyFailure = trial.end.changes.some(saysFailed) && !hasEffect;

@@ -77,7 +77,9 @@ export function planted(
 
 function withDefect(group: RouteGroup, changes: readonly StateChange[], write: StateDifference, defect: Defect) {
   const { kind, place, row } = write.change;
-  const index = changes.findIndex((one) => one.kind === kind && one.place === place && one.row === row);
+  const index = changes.findIndex(
+    (one) => one.place === place && (group.facts.varying[place] === "row" || (one.kind === kind && one.row === row)),
+  );
   const change = changes[index];
   if (change === undefined) return undefined;
   if (write.column === undefined && defect === "missing") return changes.toSpliced(index, 1);

@@ -20,6 +20,10 @@ export const routeJudge: RouteJudge = {
   runsAgain,
   hasOtherEffect,
   recordsOf,
+  sideTablesOf: (group) => [
+    ...recordsOf(group),
+    ...writesOnce(group).flatMap(({ place }) => (isOfEachTry(group, place) ? place : [])),
+  ],
   questionedChange: (group) => questionedRepeat(group)?.change,
 };
 
@@ -45,6 +49,7 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
     isFinal: level === "failure" && hasOnlyExtraCalls(assessment, worst),
     needsRepeat: level === "question" && ofLevel.length > 0 && ofLevel.every(({ rule }) => rule === "key-unproved"),
+    reservedIn: assessment.response?.reservedIn,
     sequences,
     nearest: assessment.clean.sent,
   };
@@ -61,10 +66,7 @@ function hasOnlyExtraCalls({ response, clean }: Assessment, worst: readonly Stat
  */
 function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
   const assessment = comparedWithOneRequest(group, twice);
-  return (
-    assessment !== undefined &&
-    levelOf(assessment.response?.field ? { ...assessment, response: null } : assessment) === "failure"
-  );
+  return assessment !== undefined && levelOf({ ...assessment, response: null }) === "failure";
 }
 
 /**

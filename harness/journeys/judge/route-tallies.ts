@@ -16,6 +16,7 @@ import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/journeys.ts";
 import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
+import { fallbackChoices } from "./fallbacks.ts";
 import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 
@@ -145,7 +146,11 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
       sent: plainPlaces(wordsOf(trial, assessment)),
       after: clean.words,
     },
-    choices: isOfRoute ? routeChoices(group, because) : choicesAt(group, difference),
+    choices: isOfRoute
+      ? routeChoices(group, because)
+      : rule === "fallback"
+        ? fallbackChoices(group, trial)
+        : choicesAt(group, difference),
   };
 }
 

@@ -2,9 +2,12 @@
  * Step 2 of the judge: pairs a trial with its baselines.
  * The trial is a violation if no baseline matches both its state and its responses.
  */
+
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
-import { differencesFrom } from "./differences.ts";
+import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { brokenReferences } from "./broken-references.ts";
+import { differencesFrom, isListedIn } from "./differences.ts";
 import { explainsResponses, playsFor } from "./right-ends.ts";
 
 /** The comparison of a trial with one fault-free baseline. */
@@ -33,5 +36,10 @@ export function compared(
   clean: RouteTrial,
   explainsResponses: boolean,
 ): Comparison {
-  return { group, trial, clean, differences: differencesFrom(group, trial, clean), explainsResponses };
+  const ofValues = differencesFrom(group, trial, clean);
+  const sites = ofValues.map(siteOfDifference);
+  const isNew = (one: StateDifference) =>
+    !sites.includes(siteOfDifference(one)) && !isListedIn(group.rules.ignore, one);
+  const differences = [...ofValues, ...brokenReferences(group, trial, clean).filter(isNew)];
+  return { group, trial, clean, differences, explainsResponses };
 }

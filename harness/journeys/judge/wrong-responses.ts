@@ -1,7 +1,7 @@
 /** Finds responses in a trial that no fault-free baseline would give. */
 
-import type { ReadResponse } from "../../model/run/route-facts.ts";
 import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
+import { misledClientIn } from "./client/views.ts";
 import type { Finding } from "./finding.ts";
 import { mixedOperationsIn } from "./mixed-operations.ts";
 import { decided, type Weight } from "./policy.ts";
@@ -13,24 +13,39 @@ export interface WrongResponse extends Finding, Weight {}
 
 /** Finds and rates a wrong response in the trial. `isRight` tells whether the stored state is acceptable. */
 export function wrongResponseIn(comparison: Comparison, isRight: boolean): WrongResponse | null {
-  const finding = findingIn(comparison, isRight);
+  return rated(findingIn(comparison, isRight), comparison, isRight);
+}
+
+export function rated(finding: Finding | null, comparison: Comparison, isRight: boolean): WrongResponse | null {
   return (
     finding && {
       ...finding,
-      ...decided(RESPONSE_POLICY, { ...comparison, kind: finding.kind, field: finding.field, isRight }),
+      ...decided(RESPONSE_POLICY, {
+        ...comparison,
+        kind: finding.kind,
+        field: finding.field,
+        isMisled: finding.isHeadline,
+        isRight,
+      }),
     }
   );
 }
 
 function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const { trial, explainsResponses } = comparison;
-  if (trial.kind === "variation") return mixedOperationsIn(comparison);
-  if (trial.fault && !hasSuccess(trial)) return lastingRefusal(comparison, isRight);
+  if (trial.kind === "variation") return mixedOperationsIn(comparison) ?? (isRight ? misledClientIn(comparison) : null);
+  if (trial.fault && !hasSuccess(trial)) {
+    const [lasting, misled] = [lastingRefusal(comparison, isRight), misledClientIn(comparison)];
+    // Files of known failures store the kind of a lasting refusal, so only its words change.
+    return lasting && misled
+      ? { ...misled, kind: lasting.kind, told: lasting.told, work: lasting.work }
+      : (lasting ?? misled);
+  }
   const broken = isRight && trial.end.isStrict && brokenPromise(comparison);
   if (broken) return broken;
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
   return isRight
-    ? (otherResults(comparison) ?? otherAmount(comparison) ?? refusedAtLimit(comparison) ?? serverError(comparison))
+    ? (refusedAtLimit(comparison) ?? misledClientIn(comparison) ?? otherAmount(comparison) ?? serverError(comparison))
     : null;
 }
 
@@ -66,29 +81,6 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
     kind: isRight ? "valid-request-refused" : "refused-after-partial-effect",
     work: "lacking",
     actual: `the work is ${isRight ? "not" : "only half"} done, and every retry is refused`,
-  };
-}
-
-/**
- * Detects two successes for one idempotency key with different ids.
- * Only fields that a normal replay includes are compared, since a replay may be shorter.
- */
-function otherResults({ group, trial }: Comparison): Finding | null {
-  const { name, facts } = group;
-  if (facts.onceBy[name] === undefined || facts.onceBy[name] === "event") return null;
-  const idsIn = (all: readonly ReadResponse[] = []) =>
-    all.flatMap(({ member, ids }) => (member === name && ids ? [ids] : []));
-  const [first = {}, replay = {}] = idsIn(cleanOf(group, [name, name])?.end.responses);
-  const field = Object.keys(first).find(
-    (one) => one in replay && new Set(idsIn(trial.end.responses).map((ids) => ids[one])).size > 1,
-  );
-  if (field === undefined) return null;
-  return {
-    kind: "several-results",
-    told: "success-and-refusal",
-    work: "equal",
-    actual: `two successes for one key differ in ${field}`,
-    expected: "the same result in each success",
   };
 }
 

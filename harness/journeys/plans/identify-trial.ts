@@ -35,6 +35,10 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (kind === "variation") return ofKeyUse(keyUseIn({ facts }, { kind, sent }), sent.at(-1) ?? "", facts.route);
   if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
+  if (step?.do === "deliver" && next?.do === "fail")
+    return { family: "fault", name: `a retry with ${faultName(next.fault)}`, ...nthOf(next.fault.at) };
+  if (step?.do === "overtake" && sent.length > 2)
+    return { family: "duplicate-race", name: "a race with two duplicates" };
   if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
   if (next?.do === "deliver" && next.agedMs !== undefined) return JOB_AFTER_ITS_END;
   if (plan.crossesReplicas) return { family: "late-repeat", name: "a repeat on another replica" };

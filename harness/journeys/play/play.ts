@@ -10,8 +10,10 @@ import { Trial, type TrialTools } from "../../runner/trials/trial.ts";
 import type { Caller } from "./responses/doubts.ts";
 import type { Guess } from "./responses/guessed-replies.ts";
 import { readResponse, varyingFieldsOf } from "./responses/readings.ts";
+import { signalsOf } from "./responses/signals.ts";
 import type { RestorableTarget } from "./service/restorable-target.ts";
 import type { Checkpoint } from "./state/checkpoint.ts";
+import { changedRows } from "./state/checkpoint.ts";
 
 /** The client's timeout: `ms`, plus `times` the duration of the recorded request. */
 const GIVES_UP = { ms: 6_000, times: 5 };
@@ -31,6 +33,10 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly amountFields?: readonly string[];
   /** The response fields that hold the ids of the rows that the request created. */
   readonly idFields?: readonly string[];
+  /** From the target file: the response fields that may differ in a replay. */
+  readonly volatile?: readonly string[] | undefined;
+  /** For a copy that reuses the key of an earlier request: the name of that request. */
+  readonly keyOwner?: string | undefined;
   /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
   readonly attempt?: Partial<Attempt>;
 }
@@ -39,6 +45,8 @@ interface SendOptions {
   readonly isOneReplica?: boolean | undefined;
   readonly isThroughLink?: boolean;
   readonly isFaulted?: boolean;
+  /** The extra time for which the client waits, because the trial delays the service on purpose. */
+  readonly delayMs?: number;
   /** The client closes its connection when this resolves. */
   readonly hangsUp?: Promise<void>;
 }
@@ -53,6 +61,7 @@ export interface PlaySetting {
   readonly quietMs: number;
   /** The response fields that have varied without a fault. Every run adds to this set. */
   readonly varyingFields: Set<string>;
+  readonly results: ResultFields;
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
   requestOf(member: string): FixedRequest;
@@ -68,6 +77,8 @@ export class Play {
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** Whether the second request had to wait for a lock of the paused one. */
   wasBlocked = false;
+  /** Whether the second request got its response while the first one was paused. */
+  hasRivalEnded = false;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
   /** Whether the most recent request timed out. */
@@ -84,7 +95,13 @@ export class Play {
   readonly agedTimes = new Map<string, boolean>();
   /** The tables and columns that were wrong at any time during the trial, even if they became correct later. */
   readonly sitesOnTheWay = new Set<string>();
+  /** The rows that had changed at the latest call of `look`. */
+  rows: readonly ChangedRow[] = [];
   readonly #members = new Map<string, Member>();
+  /** The successes whose ids no call of `look` has found in the stores yet. */
+  readonly #unverified = new Map<{ unstored?: readonly string[] }, Outcome>();
+  /** The positions among the sent requests that the record leaves out. */
+  readonly #unlisted = new Set<number>();
 
   constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint) {
     const { tools } = setting;
@@ -133,20 +150,20 @@ export class Play {
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
     const { target, tools } = this.setting;
     const replicas = this.trial.plan.crossesReplicas ? tools.stage.running.urls.length : this.setting.replicas;
-    const { isOneReplica, isThroughLink = false, isFaulted = false, hangsUp } = options;
+    const { isOneReplica, isThroughLink = false, isFaulted = false, delayMs = 0, hangsUp } = options;
     await target.untilUp();
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
       const { tookMs, attempt } = this.setting.requestOf(member.name);
-      const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs;
+      const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
       return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink };
     });
-    const from = performance.now();
+    const [from, follows] = [performance.now(), this.end.responses.length];
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     this.setting.tools.stage.signal.throwIfAborted();
-    const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted) : []));
+    const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted, follows) : []));
     for (const { member, reading } of read) {
       const step = target.lastLateSteps.get(member);
       if (step !== undefined && reading === "success") target.gate.expected.add(step);
@@ -159,9 +176,12 @@ export class Play {
 
   /** Sends the named request once more, without adding the response to the trial's `responses`. */
   async repeat(member: string): Promise<ReadResponse | undefined> {
-    const [{ responses }, { isHanging }] = [this.end, this];
+    const [{ responses, repeat }, { isHanging }, isNew] = [this.end, this, !this.#members.has(member)];
+    // The sent requests identify a trial, so they include only its first final retry.
+    if (repeat !== undefined || isNew) this.#unlisted.add(this.trial.sentCount);
     const [response] = await this.send([member], this.outcomes.length);
     [this.end.responses, this.isHanging] = [responses, isHanging];
+    if (isNew) this.#members.delete(member);
     return response;
   }
 
@@ -193,6 +213,12 @@ export class Play {
       const calls = now.states.flatMap((state, at) => state[kind]?.slice(this.base.states[at]?.[kind]?.length) ?? []);
       if (calls.length > 0) this.end[kind] = calls;
     }
+    if (this.end.mergedCalls) this.end.mergedFields = Object.assign({}, ...now.states.map((one) => one.mergedFields));
+    this.rows = changedRows(this.base, now);
+    for (const [response, outcome] of this.#unverified) {
+      response.unstored = this.setting.results.unstoredIn(outcome, now);
+      if (response.unstored.length === 0 && this.#unverified.delete(response)) delete response.unstored;
+    }
     this.end.changes = target.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
     return this.end.changes;
   }
@@ -200,14 +226,30 @@ export class Play {
   /** The trial's entry for the history, with the changes from the latest call of `look`. */
   record(): RouteTrial {
     const record = this.trial.record({});
-    return { ...record, sent: [...record.sent], end: { ...this.end } };
+    return { ...record, sent: record.sent.filter((_, at) => !this.#unlisted.has(at)), end: { ...this.end } };
   }
 
-  #read(member: string, outcome: Outcome, isFaulted: boolean): ReadResponse {
-    const { varyingFields } = this.setting;
+  /** Reads the response that a request got during the recording. */
+  recordedResponseOf(member: string): ReadResponse {
+    const response = this.#read(member, this.setting.requestOf(member).response, false, 0);
+    this.#unverified.delete(response);
+    return response;
+  }
+
+  #read(member: string, outcome: Outcome, isFaulted: boolean, follows: number): ReadResponse {
+    const { varyingFields, results, main, tools } = this.setting;
     const recorded = this.setting.requestOf(member);
-    if (!isFaulted && outcome.kind === "responded")
-      for (const field of varyingFieldsOf(outcome, recorded.response)) varyingFields.add(field);
-    return readResponse({ ...recorded, varyingFields }, outcome, isFaulted);
+    if (outcome.kind !== "responded") return { ...readResponse(recorded, outcome, isFaulted), follows };
+    if (!isFaulted) for (const field of varyingFieldsOf(outcome, recorded.response)) varyingFields.add(field);
+    const isOwn = recorded.route === main.route;
+    const idFields = [...(recorded.idFields ?? []), ...(isOwn ? results.watched : [])];
+    const volatile = [...(main.volatile ?? []), ...(isOwn ? results.traces : [])];
+    const response = {
+      ...readResponse({ ...recorded, varyingFields, idFields, volatile }, outcome, isFaulted),
+      ...signalsOf(outcome, recorded.response, tools.stage.target.contract),
+      follows,
+    };
+    if (isOwn && response.reading === "success" && response.status < 300) this.#unverified.set(response, outcome);
+    return response;
   }
 }

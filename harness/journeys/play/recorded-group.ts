@@ -40,6 +40,7 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
       missedTrials: [...new Set(gaps.flatMap(({ trial }) => trial ?? []))],
       gaps: [...gaps],
       situations: SITUATION_IDS,
+      results: plays.results.all,
       varying: plays.varying,
       varyingWith: plays.varyingWith,
       ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(plays) } }),

@@ -19,7 +19,7 @@ import { identityOf } from "../plans/identify-trial.ts";
 import { LATE_WRITE_MS } from "./background/stray-writes.ts";
 import { control } from "./clean/control.ts";
 import { isWrong } from "./ending/ending.ts";
-import { sendRepeat } from "./ending/final-repeat.ts";
+import { earlierResponsesOf, prepareRepeats, sendRepeats } from "./ending/final-repeat.ts";
 import { playToTheEnd } from "./ending/play-end.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { hasKill } from "./findings.ts";
@@ -94,8 +94,11 @@ export class TrialPlayer {
   async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const { name, plays, facts, findings } = this.route;
     const paused = callsAfterPauses(plan, (await plays.of([name])).points);
+    await prepareRepeats(plan, plays);
     const play = await plays.begin(plan, options);
     this.#lastPlay = play;
+    const earlier = earlierResponsesOf(play, plays);
+    if (earlier.length > 0) play.end.earlier = earlier;
     if (paused.length > 0) play.end.callsAfterPause = paused;
     const trial = this.named(plan);
     play.end.identity = trial.identity;
@@ -117,7 +120,7 @@ export class TrialPlayer {
       },
       isKnown: (one) => findings.has(trial, one) || findings.followsFromFailure(trial, one),
       scheduled: isRepeated ? name : undefined,
-      repeat: () => sendRepeat(play, plays),
+      repeat: () => sendRepeats(play, plays),
     });
     if (play.isDoubtful) return null;
     if (!isWrong(review)) this.watchUntilRestore(play);

@@ -1,6 +1,7 @@
 /** Finds the amounts and currencies in a recorded response. The response to a retry must repeat them unchanged. */
 
 import { bodyFields } from "../../model/client/request-fields.ts";
+import { wholeText } from "../../model/run/response-values.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { senseOfColumn } from "../../model/run/usual-names.ts";
@@ -32,7 +33,7 @@ export function amountFieldsOf(
     const size = Math.abs(Number(value));
     return isEcho || isNamed || (size > SMALL_NUMBER_MAX && known.has(size) && !NO_AMOUNT.test(value));
   };
-  return [...bodyFields(body.text, "")]
+  return [...bodyFields(wholeText(body) ?? body.text, "")]
     .flatMap(([field, value]) => (!ID_FIELD.test(field) && isAmount(field, value.replaceAll('"', "")) ? field : []))
     .slice(0, FIELDS_MAX);
 }

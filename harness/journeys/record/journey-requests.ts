@@ -1,6 +1,7 @@
 /** Gives each recorded request a name that is stable across runs, and collects what the request changed. */
 
 import type { StateChange } from "../../model/run/state-changes.ts";
+import { isVolatileField } from "../../model/run/trace-ids.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
@@ -86,10 +87,11 @@ export function withEvidence(one: JourneyRequest, { volatile = [] }: JourneyFile
   const { answer, request, response, changes } = one;
   const onceBy = answer === "allowed" ? undefined : (one.onceBy ?? (answer === "once" ? "owner" : undefined));
   const hasKey = onceBy === "header" || onceBy === "field";
-  const isSteady = (field: string): boolean => !volatile.includes(field);
+  const isSteady = (field: string): boolean => !isVolatileField(field, volatile);
   return {
     ...one,
     onceBy,
+    volatile,
     amountFields: hasKey ? amountFieldsOf(request, response, changes).filter(isSteady) : [],
     idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
     shape: `${one.shape} ${onceBy}`,

@@ -1,5 +1,6 @@
 /** Collects the facts about a recorded request that are needed to judge its trials. */
 
+import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
@@ -54,6 +55,12 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
       const mock = kind === "call" ? dependencies[routeAt(place).dependency] : undefined;
       return mock && !mock.preset && !declaredKeyOf(mock) ? [[place, { atMostOnce: mock.atMostOnce }] as const] : [];
     });
+  const { points = [] } = problem === undefined ? await plays.of([request.name]) : {};
+  const calls = new Set(points.flatMap(({ at }) => (at.kind === "call" || at.kind === "lookup" ? at.place : [])));
+  const callsListedAs = (rule: "optional" | "required"): readonly string[] =>
+    [...calls].filter((place) =>
+      dependencies[routeAt(place).dependency]?.[rule]?.some((one) => covers(one, routeAt(place).route)),
+    );
   const isUnread = (place: string) => readTables.size > 0 && !isPattern(place) && !readTables.has(baseNameOf(place));
   const unusedKey = request.onceBy
     ? undefined
@@ -79,6 +86,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...(isPage(request) && { isPage: true as const }),
     ...(problem !== undefined && { notTested: problem }),
     unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
+    callRules: { optional: callsListedAs("optional"), required: callsListedAs("required") },
     faultMay: Object.fromEntries(faultMay),
     keylessCalls: Object.fromEntries(keylessCalls),
   };

@@ -49,6 +49,7 @@ const OF_SECOND_CALLS = [
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
   const { name } = trial.end.identity ?? {};
+  if (assessment.response?.isHeadline) return `${occasionOf(outcome)}, ${assessment.response.actual}`;
   if (name === RETRY_AT_LIMIT.name && !worst)
     return "the request took effect and used up a limit, so its retry was refused";
   if (name === JOB_AFTER_ITS_END.name && worst)
@@ -67,6 +68,8 @@ export function problemOf(outcome: Outcome): string {
     return `the provider acted only for the first of two ${outcome.keyUse ? "users who sent the same key" : hasNewKey(trial) ? "requests with different keys" : "different calls with one key"}`;
   if (kind === "several-results" && outcome.keyUse?.by === "user")
     return "a retry got the result of another user with the same key";
+  if (worst?.side === "other" && worst.refersTo)
+    return `${despiteSuccess(outcome)}${siteOfDifference(worst)} does not name its row in ${worst.refersTo} ${occasionOf(outcome)}`;
   const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";
   return `${whatHappened(outcome)} ${occasionOf(outcome)}${repeat}${worst ? ` (${figuresOf(outcome, worst)})` : ""}`;
 }

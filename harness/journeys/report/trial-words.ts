@@ -15,6 +15,7 @@ const OF_FORMS: Readonly<Record<FaultForm, (point: string) => string>> = {
   throttle: (point) => `its ${point} gets a 429`,
   decline: (point) => `its ${point} is declined`,
   outage: (point) => `its ${point} fails until the job gives up`,
+  timeout: (point) => `its ${point} takes effect, and the response comes after the timeout`,
   disconnect: (point) => `the client disconnects during its ${point}, and retries at once`,
 };
 

@@ -32,8 +32,9 @@ export function laterThan({ request, all }: JourneyRoute): readonly JourneyReque
 }
 
 /** Registers a request so that the route's trials can send it, and returns its name. */
-export function join({ run }: JourneyRoute, request: FixedRequest): string {
-  if (!run.plays.requests.has(request.name)) run.plays.requests.set(request.name, request);
+export function join({ run, all }: JourneyRoute, request: FixedRequest): string {
+  for (const one of [request, ...all.filter(({ name }) => name === request.keyOwner)])
+    if (!run.plays.requests.has(one.name)) run.plays.requests.set(one.name, one);
   return request.name;
 }
 

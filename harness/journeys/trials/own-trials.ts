@@ -18,6 +18,7 @@ import {
   heldTrials,
   jobRaces,
   killTrials,
+  lacksKillAtCall,
   lostCommitTrials,
   lostResponseTrial,
   sequenceTrial,
@@ -27,6 +28,7 @@ import { type CleanPlay, callCountOf, type Start } from "../play/clean/clean-pla
 import { isInJob } from "../play/findings.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
+import { tryThirdCopy } from "./third-copy.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;
@@ -43,6 +45,7 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const { plays, name } = run;
   await plays.of([]);
   const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
+  plays.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
   const effect = effectOf(run, twice);
   run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
@@ -105,6 +108,13 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const stops = new Set([...facts.stops].filter((one) => !run.findings.wrongStops.has(one)));
   if (plans.length > 0 && !isDeepStrictEqual(plans, killTrials(own, extent.isQuick, { ...facts, stops })))
     run.noteGap("crash", "limit", "--quick leaves out the crash at a step where an error went wrong. Run without it");
+
+  if (plans.length > 0 && lacksKillAtCall(handler, plans))
+    run.noteGap(
+      "crash",
+      "partial",
+      `no kill came between a commit and a call${extent.isQuick ? ". Run without --quick" : ""}`,
+    );
   if (plans.length === 0) run.noteGap("crash", "limit", isObserved(handler) ? LEFT_BY_QUICK : UNOBSERVED);
   await tryAll(run, plans);
 }
@@ -128,6 +138,7 @@ export async function tryHolds(run: RouteRun, plans: readonly TrialPlan[], { poi
     const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : Infinity;
     if (index <= lockedUntil) continue;
     const played = await run.try(plan);
+    if (played) await tryThirdCopy(run, played, points, isQuick);
     if (isQuick && played?.play.wasBlocked)
       lockedUntil = points.findIndex(({ at }, later) => later >= index && at.kind === "commit");
   }

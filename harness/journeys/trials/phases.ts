@@ -29,10 +29,12 @@ import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } f
 import { tryLeaseLength } from "./life/lease-length.ts";
 import { tryDatabaseCrash, tryOtherReplica } from "./life/lost-key-trials.ts";
 import { tryRetention } from "./life/retention-trials.ts";
+import { tryTimeouts } from "./life/timeout-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryLookups } from "./lookup-trials.ts";
 import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
+import { tryRetryErrors } from "./retry-errors.ts";
 import { tryRetryRaces } from "./retry-races.ts";
 import { trySecondOperation } from "./second-operation.ts";
 
@@ -188,6 +190,7 @@ const ERRORS: readonly ListedPhase[] = [
     play: tryRetryRaces,
     scenarios: ["retries-after-failure"],
   },
+  { title: "errors in a retry", situation: "errors", play: tryRetryErrors, scenarios: ["database-errors"] },
   { title: "lookups after an error", situation: "errors", play: tryLookups, scenarios: ["each-call-fails"] },
   { title: "the key after an error", situation: "errors", ...keyChecks(true) },
   {
@@ -207,6 +210,7 @@ const ERRORS: readonly ListedPhase[] = [
     scenarios: ["disconnect-during-call", "client-disconnects"],
   },
   { title: "jobs that give up", situation: "errors", play: tryOutages, scenarios: ["late-calls-fail"] },
+  { title: "slow providers", situation: "errors", play: tryTimeouts, scenarios: ["processor-faults"] },
   // Expiry follows the error trials, which reveal the timestamps that must not be moved.
   // It uses the first environment, which has had the most time to observe a cleanup job.
   {

@@ -9,6 +9,7 @@ export const FAULT_FORMS = {
   throttle: { name: "a 429 for", occasion: "a provider's 429" },
   decline: { name: "a decline of", occasion: "a decline" },
   outage: { name: "a lasting failure of", occasion: "a lasting failure" },
+  timeout: { name: "a late response to", occasion: "a provider's timeout" },
   disconnect: { name: "a disconnect during", occasion: "a disconnect" },
 } as const;
 

@@ -96,6 +96,10 @@ export interface RouteFacts {
   /** The results of the contract checks. Set only for the route's first request with an idempotency key. */
   readonly key?: RouteKey;
   readonly keyLife?: KeyLife;
+  /** The fields that make up the result of the request, the id of its main object first. Absent in older histories. */
+  readonly results?: readonly ResultField[];
+  /** The dependency routes that the target file lists as `optional` or `required`. Absent in older histories. */
+  readonly callRules?: Readonly<Record<"optional" | "required", readonly string[]>>;
   /** Which requests the service takes for the same operation. Absent if that was not measured. */
   readonly identity?: RouteIdentity;
   /** A field that is named like an idempotency key, although no experiment has shown that the service uses it. */
@@ -141,6 +145,34 @@ export interface ReadResponse {
   readonly ids?: Readonly<Record<string, string>>;
   /** Hashes of the amounts in a successful response, by field. Set only for a request with an idempotency key. */
   readonly amounts?: Readonly<Record<string, string>>;
+  /** How many responses of the trial had arrived when this request was sent. Older histories lack it and the fields below. */
+  readonly follows?: number;
+  readonly signal?: RefusalSignal;
+  /** A hash of the body without its ids and numbers. */
+  readonly wording?: string;
+  /** The response has no value in its body, and no `Location`. */
+  readonly isEmpty?: true;
+  /** The response has a success status, and shows an object that has failed, such as a declined payment. */
+  readonly showsFailure?: true;
+  /** The fields whose id should name a stored row, and names none. */
+  readonly unstored?: readonly string[];
+}
+
+/**
+ * What a 4xx tells a client.
+ *
+ * - `final`: the operation is refused, and a retry is useless.
+ * - `key`: the response blames the key or a duplicate, and not the operation.
+ * - `conflict`: it may mean "in progress" or "already done", as a plain 409 does.
+ * - `wait`: it says that the work is in progress, and does not allow that it is done.
+ */
+export type RefusalSignal = "final" | "key" | "conflict" | "wait";
+
+/** A response field that is a part of the operation's result, so that each retry must repeat it. */
+export interface ResultField {
+  readonly field: string;
+  /** Set if the field is the generated id of a row that the request creates: the table of that row. */
+  readonly idIn?: string;
 }
 
 export interface TrialEnd {
@@ -157,6 +189,16 @@ export interface TrialEnd {
   readonly beforeRetry?: readonly StateChange[];
   /** The response to the final retry, which is sent only for a request that must take effect once. */
   readonly repeat?: ReadResponse;
+  /** The responses to the final retries of the trial's other operations. */
+  readonly otherRepeats?: readonly ReadResponse[];
+  /** The successes that operations of this trial got before its checkpoint. */
+  readonly earlier?: readonly ReadResponse[];
+  /** The requests that a client retried for all of its patience, without a definite response. */
+  readonly unresolved?: readonly string[];
+  /** The changes that stayed after a final refusal, at which a real client stops. The trial then retried anyway. */
+  readonly afterRefusal?: readonly StateChange[];
+  /** The service was still waiting for a slow provider when the trial released the response. */
+  readonly hasOutwaitedProvider?: true;
   /** The changes before the final retry. Set only if that retry changed more than an ordinary retry does. */
   readonly beforeRepeat?: readonly StateChange[];
   /** The trial let leases and locks expire while their owner was paused. */
@@ -168,6 +210,8 @@ export interface TrialEnd {
    * These calls count as no effect.
    */
   readonly mergedCalls?: readonly string[];
+  /** For those routes of `mergedCalls` whose key is an event id in the body: its JSON pointer. */
+  readonly mergedFields?: Readonly<Record<string, string>>;
   /** The routes of the calls that a provider rejected because their idempotency key had been used with another payload. */
   readonly mismatchedCalls?: readonly string[];
   /**
@@ -237,6 +281,8 @@ export interface TrialReview {
   readonly isFinal: boolean;
   /** Whether only stored idempotency keys differ, so that one more retry would decide the trial. */
   readonly needsRepeat: boolean;
+  /** The table in which a declined request has left a reservation, which a later sweep may release. */
+  readonly reservedIn?: string | undefined;
   /** The request sequences whose baselines the trial may match. `nearest` is the closest match among those that have run. */
   readonly sequences: readonly (readonly string[])[];
   readonly nearest: readonly string[];

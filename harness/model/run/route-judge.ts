@@ -13,6 +13,8 @@ export interface RouteJudge {
   hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean;
   /** The logs, caches, and tables of idempotency keys that the request writes. */
   recordsOf(group: RouteGroup): readonly string[];
+  /** Those tables, and the ones that even a replay writes. An id in them names no effect. */
+  sideTablesOf(group: RouteGroup): readonly string[];
   /** The change that a duplicate makes again, if the report will ask the user whether that is intended. */
   questionedChange(group: RouteGroup): StateChange | undefined;
 }

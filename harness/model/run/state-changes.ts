@@ -16,6 +16,8 @@ export interface StateChange {
   readonly was?: Row;
   /** The row is a Redis key with an expiry, such as a cache entry, a session, or a lock. */
   readonly expires?: true;
+  /** The new rows of the same play that each column names by their ids, numbered in each table: `orders#1`. */
+  readonly refs?: Readonly<Record<string, readonly string[]>>;
   /** The exact future timestamps by column, such as the end of a paid period. `cells` rounds them to days. */
   readonly times?: Readonly<Record<string, Deadline>>;
 }
@@ -23,8 +25,9 @@ export interface StateChange {
 /**
  * What differs between identical runs, by table or `table.column`:
  * the `value` that is written, whether there is a `write` at all, or the `time` of day.
+ * `row`: a counter is spread over several rows of the table, so only its sum is compared.
  */
-export type Varying = Readonly<Record<string, "value" | "write" | "time">>;
+export type Varying = Readonly<Record<string, "value" | "write" | "time" | "row">>;
 
 export type StateDifference = { readonly change: StateChange } & (
   | { readonly side: "extra" | "missing"; readonly column?: undefined }
@@ -35,15 +38,23 @@ export type StateDifference = { readonly change: StateChange } & (
       readonly expected: string | null;
       /** For two timestamps of the same day: how many seconds the actual one is later than the expected one. */
       readonly laterBy?: number;
+      /** For a broken reference: the table whose new row the cell should name. */
+      readonly refersTo?: string;
     }
 );
 
 type Changes = readonly StateChange[];
 
+/** Sums are rounded to this many decimals, which removes the error of binary fractions. */
+const SUM_DECIMALS = 8;
+
 export function differencesBetween(actual: Changes, expected: Changes, varying: Varying): readonly StateDifference[] {
   const byRow = (all: Changes) =>
     grouped(
-      all.filter(({ place }) => varying[place] !== "write"),
+      withSums(
+        all.filter(({ place }) => varying[place] !== "write"),
+        varying,
+      ),
       ({ kind, place, row }) => `${kind} ${place} ${row}`,
     );
   const [ofActual, ofExpected] = [byRow(actual), byRow(expected)];
@@ -73,6 +84,22 @@ export function valueInWords(value: string | null): string {
 
 export function isNumeric(value: string | null | undefined): boolean {
   return /^-?\d+(\.\d+)?$/.test(value ?? "");
+}
+
+/** Replaces the rows of each counter that is spread over a table by one update, from zero to their sum. */
+function withSums(changes: Changes, varying: Varying): Changes {
+  const isShard = ({ place, kind }: StateChange): boolean => varying[place] === "row" && kind !== "delete";
+  if (!changes.some(isShard)) return changes;
+  const totals = [...grouped(changes.filter(isShard), ({ place }) => place)].map(([place, rows]): StateChange => {
+    const cells: Record<string, string> = {};
+    for (const row of rows)
+      for (const [column, value] of Object.entries(row.cells).filter(([, one]) => isNumeric(one))) {
+        const sum = Number(cells[column] ?? 0) + Number(value) - Number(row.was?.[column] ?? 0);
+        cells[column] = String(Number(sum.toFixed(SUM_DECIMALS)));
+      }
+    return { place, kind: "update", cells, was: Object.fromEntries(Object.keys(cells).map((one) => [one, "0"])) };
+  });
+  return [...changes.filter((one) => !isShard(one)), ...totals];
 }
 
 /** Inserted rows have no stable id, so equal rows are paired first, and then the most similar ones. */

@@ -63,6 +63,8 @@ export interface StoreState {
   readonly guesses?: readonly (GuessedReply & { readonly dependency: string })[];
   /** The routes of the calls that a mock deduplicated by an idempotency key which the target file does not declare. */
   readonly mergedCalls?: readonly string[];
+  /** For those routes of `mergedCalls` whose key is an event id in the body: its JSON pointer. */
+  readonly mergedFields?: Readonly<Record<string, string>>;
   /** The routes of the calls that were rejected because their idempotency key had been used with another payload. */
   readonly mismatchedCalls?: readonly string[];
   /** Private data that the store needs to restore this state, and that is never compared. */

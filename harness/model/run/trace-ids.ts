@@ -27,3 +27,8 @@ export function traceFieldsOf({ responses, namesEffect }: TraceEvidence): readon
 export function isVolatileField(field: string, volatile: readonly string[] = []): boolean {
   return volatile.some((one) => field === one || field.startsWith(`${one}/`));
 }
+
+/** Orders JSON pointers so that the id of a response's main object comes first: `/id` before `/user_id` and `/items/0/id`. */
+export function byNearness(one: string, other: string): number {
+  return one.split("/").length - other.split("/").length || one.length - other.length;
+}

@@ -63,6 +63,7 @@ export type ObjectStep =
   /**
    * Journeys only: pauses the first request at `at` while the second request, or else the next poll, runs.
    * `pauseMs` first simulates that much time, so that the paused request's lease expires.
+   * A third member is sent when the second has ended.
    */
   | {
       readonly do: "overtake";
@@ -137,6 +138,8 @@ export interface HandlerFault {
   readonly isAfter?: boolean;
   /** Journeys only: kill the process after it has handled the fault, and before it retries internally. */
   readonly thenKills?: true;
+  /** For the form `timeout`: the longest time for which the provider's response is held back. */
+  readonly holdsMs?: number;
   /** The route of a dependency call next to the fault, with no commit between the two. */
   readonly besideCall?: string;
 }

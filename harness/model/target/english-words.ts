@@ -29,3 +29,10 @@ export const OF_AN_ATTEMPT = /(request|req.?id|trace|correlation|span|debug)[^/]
 
 /** The field names a state that may move on: `/latest_event_id`, `/versionNumber`. */
 export const OF_A_STATE = /last|latest|current|next|event|version|revision|attempt/i;
+
+/** A conflict allows that the work is done, even if it also speaks of progress: "duplicate request", "key in use". */
+export const MAY_BE_DONE = /duplicate|(?<!being.)processed|completed|finished|\bused\b|in.?use|exists|\bdone\b/i;
+
+/** A word that reports a failed object or step: "declined", "requires_payment_method". */
+export const ADMITS_FAILURE =
+  /declin|fail|denied|reject|refus|unpaid|cancel|error|\bdead\b|requires.payment|\bfalse\b/gi;

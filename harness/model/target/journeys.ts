@@ -77,7 +77,7 @@ export const journey = z.strictObject({
   volatile: z
     .array(pointer)
     .optional()
-    .describe("The fields in which a replay may have another amount than the first response, such as `/balance`"),
+    .describe("The fields in which a replay may differ from the first response, such as `/balance`"),
   retentionMs: z
     .int()
     .min(0)

@@ -77,6 +77,7 @@ function wordsOf(step: ObjectStep): string {
   const names = [...new Set(membersIn(step))];
   if (step.do === "overtake") {
     const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
+    if (step.members.length > 2) return `${names[0]} with two duplicates in turn before the ${pointInWords(step.at)}`;
     if (step.otherWaitsAt)
       return `${names[0]} ending after its lease, just before ${other} takes over with the ${pointInWords(step.otherWaitsAt)}`;
     if (step.pauseMs !== undefined)

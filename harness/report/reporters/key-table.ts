@@ -1,6 +1,8 @@
 /** What the keyed routes of a journey do in the situations of a contract. Routes that do the same share a row. */
+
 import { grouped } from "../../core/grouped.ts";
 import type { ScoreCell } from "../../model/run/scorecard.ts";
+
 import type { Report } from "../report.ts";
 import { fewNames } from "./few-names.ts";
 
@@ -25,6 +27,21 @@ const TRIED_IN: Readonly<Record<string, string>> = {
   "same-key-other-caller": "user",
 };
 
+/** The column of the scorecard that has the trials of each situation. */
+const COLUMNS: Readonly<Record<string, string>> = {
+  ...TRIED_IN,
+  "retry-after-answer": "retry",
+  "long-answers": "retry",
+  "duplicates-against-slow-handler": "at-once",
+  "other-payload-in-flight": "payload",
+  "each-field-changed": "payload",
+  "same-key-other-route": "payload",
+  "failure-before-effect": "errors",
+  "declined-charge": "errors",
+  "expired-lease": "lease",
+  "expired-retention": "expiry",
+};
+
 export type KeyRow = readonly [situation: string, result: string, routes: string];
 
 /** `isBrief`: only what was seen in the main situations. The scorecard shows what was not tested. */
@@ -35,6 +52,7 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
       (key?.checks ?? []).map((one) => ({
         ...one,
         route,
+        got: one.got && withHarm(one.got, COLUMNS[one.scenario], cells),
         cell: cells.find(({ situation }) => situation === TRIED_IN[one.scenario]),
       })),
     )
@@ -93,6 +111,12 @@ function identityRows(routes: NonNullable<Report["routes"]>, isBrief: boolean): 
       ],
     ),
   );
+}
+
+/** A response such as "waits" sounds safe, so the row also says if the trials of that situation have found harm. */
+function withHarm(got: string, column: string | undefined, cells: readonly ScoreCell[]): string {
+  const hasFailed = cells.some(({ situation, state }) => situation === column && state === "fail");
+  return hasFailed ? `${got}, but "${column?.replace("-", " ")}" fails` : got;
 }
 
 /** A bare "not checked" would contradict a cell of the scorecard that has a result. */

@@ -2,9 +2,15 @@
  * Decides which numbers are quantities, such as money or stock, from the schema and from how a value changes.
  * Small numbers, known ids, and HTTP statuses stay unclear: a 1 may be a `user_id` or a count of `seats`.
  */
+
 import { onceFor } from "../../../core/once-for.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
-import { isNumeric, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
+import {
+  isNumeric,
+  type StateChange,
+  type StateDifference,
+  siteOfDifference,
+} from "../../../model/run/state-changes.ts";
 import { QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { writesOnce } from "../right-ends.ts";
 import { isBookkeeping, isNamedAsCode, isNamedAsQuantity } from "./names.ts";
@@ -157,3 +163,10 @@ const sizesIn = onceFor((changes: readonly StateChange[]): ReadonlySet<number> =
   );
   return new Set(sizes.map(Math.abs));
 });
+
+/** Whether a balance or an amount differs. Another number in a new row, such as a risk score, may have a default. */
+export function isOtherQuantity(group: RouteGroup, difference: StateDifference & { side: "other" }): boolean {
+  const { change, column, actual, expected, laterBy } = difference;
+  if (!isNumeric(actual) && !isNumeric(expected)) return laterBy !== undefined;
+  return change.kind !== "insert" || isNamedAsQuantity(column) || isKnownQuantity(group, siteOfDifference(difference));
+}

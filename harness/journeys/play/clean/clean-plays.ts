@@ -18,10 +18,11 @@ import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../ending/ending.ts";
 import { type FixedRequest, Play, type PlaySetting } from "../play.ts";
+import { ResultFields } from "../responses/result-fields.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "../service/restorable-target.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 import { takeSteps } from "../steps/play-steps.ts";
-import { isSlight } from "./noise.ts";
+import { isSlight, shardedCountersIn } from "./noise.ts";
 
 /** The extra time that a control run gets to finish its work on a busy machine. */
 const LATE_MS = 500;
@@ -65,6 +66,7 @@ export class CleanPlays implements PlaySetting {
    */
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
   readonly varyingFields = new Set<string>();
+  readonly results = new ResultFields();
   tools: TrialTools;
   keptTimes: ReadonlySet<string> = new Set();
   replicas = 1;
@@ -239,6 +241,7 @@ export class CleanPlays implements PlaySetting {
     if (isEqual) return true;
     const { noise } = this.target;
     const differences = () => this.differences(play.end.changes, changes);
+    this.learnCounters(play.end.changes, changes);
     // A varying value may have matched by chance in the first two runs, as a connection id or the current minute can.
     if (differences().every(isSlight)) this.learnNoise(play.end.changes, changes);
     // Ignore no further differences for another replica, which may differ only because its cache is cold.
@@ -275,6 +278,11 @@ export class CleanPlays implements PlaySetting {
     this.target.noise.leaveOutExpiring(this.main.route, this.differences(one, other), other);
   }
 
+  /** Compares two runs of the request under test only to find sharded counters. */
+  learnCounters(one: Changes, other: Changes): void {
+    this.learnVarying(one, other, { only: () => false });
+  }
+
   /** Watches the idle service after a control run. Changes to tables that no request writes are attributed to timers. */
   async observeTimers(ms: number): Promise<void> {
     const { target } = this;
@@ -290,6 +298,7 @@ export class CleanPlays implements PlaySetting {
     const learned = (others.length > 0 ? others : [undefined]).map((to) =>
       this.target.noise.ofRoute(this.main.route, to),
     );
+    for (const place of shardedCountersIn(one, other)) for (const varying of learned) varying[place] ??= "row";
     for (const difference of this.differences(one, other, members).filter(only)) {
       const way = wayOfVarying(difference);
       if (way !== undefined) for (const varying of learned) varying[siteOfDifference(difference)] = way;

@@ -53,6 +53,8 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   const second = await playUntil(plays, [main.name], changes, lateMs, true);
   if (second.play.open.length > 0) return refused(second.play, main);
   plays.learnNoise(second.play.end.changes, changes);
+  plays.learnCounters(changes, whole);
+  plays.results.learn(first.play, second.play, main.volatile);
   if (first.play.end.beforeJobs && second.play.end.beforeJobs)
     plays.learnVarying(first.play.end.beforeJobs, second.play.end.beforeJobs);
   // Two runs within one second can write the same timestamp text, so also compare with the older recording.

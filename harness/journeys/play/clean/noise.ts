@@ -4,6 +4,7 @@
  */
 
 import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
+import { differencesBetween, isNumeric } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import { Doubts } from "../responses/doubts.ts";
 import { GuessedReplies } from "../responses/guessed-replies.ts";
@@ -18,6 +19,8 @@ export function isSlight({ side, change }: StateDifference): boolean {
 export class Noise {
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
+  /** The dependency routes for whose slow response the service has waited longer than a trial does. */
+  readonly outwaited = new Set<string>();
   /** The tables that change although no request writes them, and are therefore attributed to timers. */
   readonly ofTimers = new Set<string>();
   /**
@@ -102,4 +105,19 @@ export class Noise {
   #hasRest(changes: readonly StateChange[], places: ReadonlySet<string>): boolean {
     return changes.some(({ place }) => !places.has(place) && this.varying[place] !== "write");
   }
+}
+
+/** Finds the tables in which two identical runs add the same sum to different rows, as a sharded counter does. */
+export function shardedCountersIn(one: readonly StateChange[], other: readonly StateChange[]): readonly string[] {
+  const updated = new Set([...one, ...other].flatMap(({ kind, place }) => (kind === "update" ? place : [])));
+  return [...updated].filter((place) => {
+    const [ours = [], theirs = []] = [one, other].map((all) => all.filter((change) => change.place === place));
+    const values = [...ours, ...theirs].flatMap(({ kind, cells }) => (kind === "update" ? Object.values(cells) : []));
+    const isCounter = values.every((value) => isNumeric(value) || value === "<today>");
+    const hasOtherRows = ours.every(({ row }) => theirs.every((change) => change.row !== row));
+    const summed = { [place]: "row" } as const;
+    // A sum of zero, such as that of a transfer, would hide a second execution.
+    const hasSum = differencesBetween(ours, [], summed).length > 0;
+    return isCounter && hasOtherRows && hasSum && differencesBetween(ours, theirs, summed).length === 0;
+  });
 }

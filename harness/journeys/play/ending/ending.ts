@@ -16,6 +16,9 @@ export interface Ending {
 /** How much time to simulate so that a typical lease expires, a claimed idempotency key is freed, or a delayed job runs. */
 export const AGES_MS = { lease: 65_000, claim: 600_000, job: 4 * 3_600_000 };
 
+/** How long a confirmation run waits in real time for the timers of the service. */
+export const REAL_WAIT_MS = { afterFault: 2_500, afterRace: 400 };
+
 export function isWrong({ level }: TrialReview): boolean {
   return level === "failure" || level === "question";
 }

@@ -2,8 +2,9 @@
  * Simulates the clients at the end of a trial.
  * Unsuccessful requests are retried, and an idempotent request is sent one last time.
  */
+
 import type { TrialReview } from "../../../model/run/route-facts.ts";
-import { type Ending, isDisturbed, isWrong, patienceMsOf } from "./ending.ts";
+import { comesBackMsOf, type Ending, isDisturbed, isWrong, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
 import { settledReview } from "./settling.ts";
 
 export class Retries {
@@ -63,8 +64,23 @@ export class Retries {
     return isRefusalMeant || hasSurplus ? [] : play.open;
   }
 
+  /** A real client stops at a final refusal, so this keeps what stays then. A confirmation run waits for a reversal. */
+  async #lookAfterRefusal(): Promise<void> {
+    const { play } = this.#ending;
+    const { end, setting, trial } = play;
+    const isRefused = trial.plan.kind === "fault" && end.responses.at(-1)?.signal === "final";
+    if (!isRefused || end.afterRefusal || end.decline || !setting.main.onceBy) return;
+    if ((await play.look()).length > 0 && end.isSecondPlay) {
+      await settledReview(this.#ending, Math.max(REAL_WAIT_MS.afterFault, comesBackMsOf(play)));
+      if (setting.target.polls.size > 0) await play.ageTo(Math.max(end.agedMs ?? 0, patienceMsOf(play)));
+      await settledReview(this.#ending);
+    }
+    end.afterRefusal = end.changes;
+  }
+
   async #send(members: readonly string[]): Promise<void> {
     const { play } = this.#ending;
+    if (members.length > 0) await this.#lookAfterRefusal();
     for (const member of new Set(members)) await play.send([member], play.outcomes.length);
   }
 }

@@ -2,13 +2,12 @@
  * Waits in real time for in-memory timers of the service.
  * Waiting is slow, so it happens only when a failure is being confirmed.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
-import { comesBackMsOf, type Ending, isDisturbed, isWrong } from "./ending.ts";
+import { comesBackMsOf, type Ending, isDisturbed, isWrong, REAL_WAIT_MS } from "./ending.ts";
 import type { Retries } from "./retrying.ts";
 import { settledReview } from "./settling.ts";
-
-const REAL_WAIT_MS = { afterFault: 2_500, afterRace: 400 };
 
 export async function waitInRealTime(ending: Ending, retries: Retries, last: TrialReview): Promise<TrialReview> {
   const { play } = ending;

@@ -44,7 +44,9 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
     judge.review(groupOf(player.route), { ...play.record(), end: { ...play.end, changes } });
   const isUnexplained = !healedBy && !play.end.slowPoll && review.level === "failure";
   const storedIn =
-    mayBeLate && isUnexplained && (await placeOfStoredWork(plays, { play, ended, review, statements, reviewWith }));
+    mayBeLate &&
+    isUnexplained &&
+    (review.reservedIn ?? (await placeOfStoredWork(plays, { play, ended, review, statements, reviewWith })));
   if (healedBy) play.end.healedBy = healedBy;
   else if (storedIn) play.end.storedIn = storedIn;
   else if (!findings.hasFailedLike(player.named(plan)))

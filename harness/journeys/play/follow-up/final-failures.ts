@@ -2,12 +2,13 @@
  * Continues a trial after a fault that may legitimately be permanent:
  * a declined payment, or an outage that exhausts a job's retries.
  */
+
 import { until } from "../../../environment/until.ts";
 import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
 import type { Play } from "../play.ts";
+import { hasMoreFailureWords } from "../responses/signals.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 
-const ADMITS_FAILURE = /declin|fail|denied|reject|refus|unpaid|cancel|error|\bdead\b|requires.payment|\bfalse\b/gi;
 /** After this many retries, the run assumes that the job never gives up. */
 const RETRIES_MAX = 12;
 /** How long to wait in real time for a retry whose backoff timer is in memory. */
@@ -72,6 +73,5 @@ async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
 function admitsFailure({ end, outcomes, setting }: Play, member: string): boolean {
   const last = outcomes.at(-1);
   if (last?.kind !== "responded" || end.responses.at(-1)?.reading !== "success") return true;
-  const countIn = (text: string): number => text.match(ADMITS_FAILURE)?.length ?? 0;
-  return countIn(last.body.text) > countIn(setting.requestOf(member).response.body.text);
+  return hasMoreFailureWords(last, setting.requestOf(member).response);
 }

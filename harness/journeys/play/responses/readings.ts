@@ -3,9 +3,12 @@
  * The recorded response shows what a success looks like on this route.
  */
 
+import { onceFor } from "../../../core/once-for.ts";
 import { bodyFields } from "../../../model/client/request-fields.ts";
+import { wholeText } from "../../../model/run/response-values.ts";
 import type { OnceBy, Reading, ReadResponse } from "../../../model/run/route-facts.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
+import { isVolatileField } from "../../../model/run/trace-ids.ts";
 import { SAYS_NO } from "../../../model/target/english-words.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
@@ -15,7 +18,8 @@ import { isRedirect, pageOf } from "../../../runner/trials/known-responses.ts";
 import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 
 export const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;
-const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
+/** Matches fields that describe an attempt or its process. A name alone never excuses the id of a new row. */
+export const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
 const IDS_MAX = 8;
 /** The status to assume for an error that is reported inside a 200 response without a known code. */
 const PLAIN_REFUSAL = 400;
@@ -29,6 +33,8 @@ interface Recorded {
   readonly key?: string | undefined;
   readonly amountFields?: readonly string[];
   readonly idFields?: readonly string[];
+  /** The fields that may differ in a replay: trace ids, and those that the target file lists. */
+  readonly volatile?: readonly string[] | undefined;
   /** The fields that differ between two successes, such as a time. */
   readonly varyingFields?: ReadonlySet<string>;
 }
@@ -37,13 +43,17 @@ interface Recorded {
 export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: boolean): ReadResponse {
   const member = recorded.name;
   if (outcome.kind !== "responded") return { member, reading: "unknown", status: 0 };
-  const reading = isFaulted ? readingUnderFault(outcome, recorded) : readingOf(outcome, recorded.response);
-  const hasResult = reading === "success" && outcome.status !== 202;
+  // A webhook sender reads only the status, so it does not retry after an error in the body of a 200.
+  const isAcknowledged = recorded.onceBy === "event" && recorded.key !== undefined && outcome.status < 300;
+  const read = isFaulted ? readingUnderFault(outcome, recorded) : readingOf(outcome, recorded.response);
+  const reading = isAcknowledged ? "success" : read;
+  const status = statusOf(outcome, recorded.response);
   return {
     member,
     reading,
-    status: statusOf(outcome, recorded.response),
-    ...(hasResult && { ids: idsIn(outcome, recorded), ...amountsIn(outcome, recorded) }),
+    status,
+    ...((reading === "success" || status < 300) && { ids: idsIn(outcome, recorded) }),
+    ...(reading === "success" && status !== 202 && amountsIn(outcome, recorded)),
   };
 }
 
@@ -62,9 +72,7 @@ function statusOf(response: Responded, recorded: Responded): number {
 }
 
 function readingUnderFault(response: Responded, recorded: Recorded): Reading {
-  const { response: usual, onceBy, key } = recorded;
-  // A webhook sender reads only the status, so it does not retry after an error in the body of a 200.
-  if (onceBy === "event" && key !== undefined && response.status < 300) return "success";
+  const { response: usual, onceBy } = recorded;
   const actual = readingOf(response, usual);
   const isDoubtful =
     mayHideError(response, usual) ||
@@ -115,19 +123,32 @@ function mayHideError({ status, headers, body }: Responded, recorded: Responded)
   return /html/.test(headers["content-type"] ?? "") && withoutIds(body.text) !== withoutIds(recorded.body.text);
 }
 
-function idsIn({ body }: Responded, { idFields = [] }: Recorded): Readonly<Record<string, string>> {
-  const fields = [...bodyFields(body.text, "")].filter(
-    ([name, value]) => (ID_FIELD.test(name) || idFields.includes(name)) && !ID_OF_A_TRY.test(name) && value !== "null",
-  );
-  return Object.fromEntries(fields.slice(0, IDS_MAX).map(([name, value]) => [name, hashed(value.replaceAll('"', ""))]));
+/** The values of a response by JSON pointer, without their quotes. */
+export function valuesOf(outcome: Outcome | undefined): ResponseFields {
+  return outcome?.kind === "responded" ? valuesOfBody(outcome.body) : new Map();
+}
+
+const valuesOfBody = onceFor(
+  (body: Body): ResponseFields =>
+    new Map(
+      [...bodyFields(wholeText(body) ?? body.text, "")].map(([field, text]) => [field, text.replaceAll('"', "")]),
+    ),
+);
+
+/** A known id field counts even if it is null, because a replay has then lost the id. */
+function idsIn(response: Responded, { idFields = [], volatile }: Recorded): Readonly<Record<string, string>> {
+  const all = [...valuesOf(response)].filter(([name]) => !isVolatileField(name, volatile));
+  const named = all.filter(([name, value]) => ID_FIELD.test(name) && !ID_OF_A_TRY.test(name) && value !== "null");
+  const fields = [...named.slice(0, IDS_MAX), ...all.filter(([name]) => idFields.includes(name))];
+  return Object.fromEntries(fields.map(([name, value]) => [name, hashed(value)]));
 }
 
 /** Hashes the amounts of a response in a normal form, because a replay from the database may spell 10 as "10.00". */
-function amountsIn({ body }: Responded, { amountFields = [] }: Recorded): Pick<ReadResponse, "amounts"> {
+function amountsIn(response: Responded, { amountFields = [] }: Recorded): Pick<ReadResponse, "amounts"> {
   if (amountFields.length === 0) return {};
-  const fields = [...bodyFields(body.text, "")].filter(([name]) => amountFields.includes(name));
+  const fields = [...valuesOf(response)].filter(([name]) => amountFields.includes(name));
   const plain = (text: string): string => (isNumeric(text) ? String(Number(text)) : text.toLowerCase());
   return {
-    amounts: Object.fromEntries(fields.map(([name, value]) => [name, hashed(plain(value.replaceAll('"', "")))])),
+    amounts: Object.fromEntries(fields.map(([name, value]) => [name, hashed(plain(value))])),
   };
 }

@@ -1,4 +1,5 @@
 /** Lists the changes between two checkpoints with random ids, times, and secrets masked, so that identical runs compare equal. */
+
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
@@ -9,6 +10,7 @@ import { redacted } from "../../../model/target/secrets.ts";
 import { isShortSecret } from "../../../model/target/short-secrets.ts";
 import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoint.ts";
 import type { Deadlines } from "./deadlines.ts";
+import { referencesAmong } from "./references.ts";
 import { cellsOf, RANDOM_ID } from "./row-cells.ts";
 import { epochMsOf, TIME } from "./stored-times.ts";
 
@@ -50,7 +52,9 @@ export function maskedChanges(
     const isReadable = READABLE.test(text) || STATE.test(`${column}=${text}`) || isNumeric(text);
     return isReadable && !isSecret ? text : hashed(text);
   };
-  return changedRows(from, to).flatMap((row) => {
+  const rows = changedRows(from, to);
+  const referencesOf = referencesAmong(rows);
+  return rows.flatMap((row) => {
     if (isLeftOut?.(row)) return [];
     // Drop deadlines in the far future, because a ten-digit number may only look like a Unix timestamp.
     const ahead = Object.entries(deadlines?.in(row, from, to) ?? {}).filter(
@@ -59,9 +63,15 @@ export function maskedChanges(
     const times = Object.fromEntries(ahead.filter(([column]) => !isSecretOrCardField(column)));
     const change = changeOf(row, mask, Object.keys(times));
     const expires = isInRedis({ table: row.place }) && Boolean((row.after ?? row.before)?.["expires"]);
+    const refs = referencesOf(row);
     return change === null
       ? []
-      : { ...change, ...(expires && { expires }), ...(Object.keys(times).length > 0 && { times }) };
+      : {
+          ...change,
+          ...(refs && { refs }),
+          ...(expires && { expires }),
+          ...(Object.keys(times).length > 0 && { times }),
+        };
   });
 }
 

@@ -14,6 +14,7 @@ import { outlastJob, retryAfterDecline } from "../follow-up/final-failures.ts";
 import type { Action, Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { givesUpOnCall } from "./slow-provider.ts";
 
 /** The bounds for pausing a request at a breakpoint. A longer pause could trigger a timeout in the service. */
 const HOLD_MS = { least: 250, most: 1_300 };
@@ -51,9 +52,17 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
 
 async function overtake(
   play: Play,
-  { members: [held = "", other], at, isAfter, pauseMs, untilPassed, thenFails, otherWaitsAt }: StepOf<"overtake">,
+  {
+    members: [held = "", other, third],
+    at,
+    isAfter,
+    pauseMs,
+    untilPassed,
+    thenFails,
+    otherWaitsAt,
+  }: StepOf<"overtake">,
 ): Promise<boolean> {
-  const rival = new Rival(play, other);
+  const [rival, nextRival] = [new Rival(play, other), new Rival(play, third)];
   const first = deferred();
   const onHit: Breakpoint["onHit"] = async (process) => {
     if (pauseMs !== undefined) {
@@ -63,6 +72,7 @@ async function overtake(
     // A pause after a statement tests in-memory state, so the competing request must go to the same process.
     const replica = isAfter ? Number(process) || 0 : 1;
     await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
+    if (third !== undefined) await nextRival.run(replica);
     if (!thenFails || play.open.length > 0) return "go";
     play.end.hasLateFault = true;
     return "fail";
@@ -74,7 +84,7 @@ async function overtake(
   } finally {
     first.resolve();
     breakpoint.disarm();
-    await rival.ended;
+    await Promise.all([rival.ended, nextRival.ended]);
   }
 }
 
@@ -82,11 +92,12 @@ async function overtake(
 export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
   const { tools, target } = play.setting;
   const { trial } = play;
-  const { id, form, at, isAfter = id === "reply-lost" } = fault;
+  const { id, form, at, isAfter = id === "reply-lost", holdsMs = 0 } = fault;
   if (fault.isStrict) play.end.isStrict = true;
   if (form === "disconnect") return disconnectAt(play, member, at);
   const names = trial.namesOf(play.memberOf(member));
-  const send = () => play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate });
+  const send = () =>
+    play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate, delayMs: holdsMs });
   if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
   const step = faultStepOf(fault, names.operation);
   if (id === "response-lost") return tools.faults.around(step, names, send);
@@ -104,6 +115,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
       const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
       await strikeAt(process, words, strike);
+      if (form === "timeout" && !(await givesUpOnCall(play, at, holdsMs))) play.end.hasOutwaitedProvider = true;
       if (form === "outage") target.gate.outage = { place: at.place, failed: 1 };
       return actionOf(fault);
     };
@@ -141,6 +153,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
 
 function actionOf({ id, form }: HandlerFault): Action {
   if (form === "deadlock" || form === "decline" || form === "throttle") return form;
+  if (form === "timeout") return "go";
   return id === "kill" || id === "reply-lost" ? "cut" : "fail";
 }
 
@@ -283,6 +296,7 @@ class Rival {
         4 * tookMs,
       ),
     );
+    play.hasRivalEnded = isDone;
     if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
   }
 }

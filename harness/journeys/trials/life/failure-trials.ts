@@ -95,7 +95,7 @@ async function pointsOf(
 }
 
 /** Lists the breakpoints at the request's outgoing HTTP calls. SMTP calls are left out. */
-async function callsOf(route: JourneyRoute, extent: Extent): Promise<readonly HandlerPoint[]> {
+export async function callsOf(route: JourneyRoute, extent: Extent): Promise<readonly HandlerPoint[]> {
   return pointsOf(route, extent, ({ at }) => at.kind === "call" && standInOf(route, at)?.file.preset !== "smtp");
 }
 

@@ -43,6 +43,8 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   const { points } = await run.plays.of([run.name]);
   const deletesOwnKey = bounds !== undefined && points.some(({ at }) => at.statement?.name.startsWith("delete"));
   if (!deletesOwnKey && (await hasUnobservedCleanup(route))) run.noteGap("expiry", "limit", SLOW_CLEANUP);
+  else if (bounds === undefined && !(await sweepsOf(route)).some(({ deletes }) => deletes))
+    run.noteGap("expiry", "partial", "no cleanup of keys ran");
   const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
   const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
   if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });

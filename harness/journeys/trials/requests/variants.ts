@@ -53,7 +53,7 @@ export function withUsedKeys(one: JourneyRequest, all: readonly JourneyRequest[]
     .slice(0, all.indexOf(one))
     .filter((other) => other.onceBy === one.onceBy && other.key !== one.key && scopeOf(other) !== scopeOf(one))
     .slice(-USERS_MAX)
-    .flatMap(({ name, key }) => (key ? withKey(one, `with the key of ${name}`, key) : []));
+    .flatMap(({ name, key }) => (key ? { ...withKey(one, `with the key of ${name}`, key), keyOwner: name } : []));
 }
 
 export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean {

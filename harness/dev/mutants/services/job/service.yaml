@@ -12,7 +12,6 @@ variations:
     client.mjs: { 'headers["idempotency-key"]': body.request_id }
 harmless:
   swap-47f7: After an error the row count is 0, so the worker stops, and the job runs again after its lease.
-  swallow-5017: A failed lookup gets 422 in place of 500. That refusal is true, because nothing is stored.
   condition-2db9: A second worker may take a leased job, but that raises its attempt, so the first one books nothing.
   swallow-acd8: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
   swallow-9888: The error aborts the transaction, so its next statement fails, and the retry does all of the work.

@@ -7,14 +7,12 @@ effects: [select count(*) from orders, select sum(amount) from orders]
 harmless:
   swap-d857: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
   swap-6515: A key that comes again after its 24 hours gets 500 in place of a second order. Nothing is booked or lost.
-  key-858d: A second user with the same key gets an error. Nothing is booked, lost, or shown to the wrong user.
-  transaction-de76: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
   swallow-6fe5: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
-  transaction-ca93: The key has expired, so its deletion may commit alone. It needs a second connection, which matters only if the pool is full.
   condition-b1cd: It deletes more keys, but only expired ones.
   condition-d73a: It deletes more keys, but only expired ones.
   swallow-fbba: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
   swallow-3168: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
 missed:
-  swap-54bc: A retry gets 201 with an empty body. Without a contract, a replay may be shorter than the first response.
-  transaction-8a8d: A retry gets 201 with an empty body. Without a contract, a replay may be shorter than the first response.
+  key-858d: A valid request keeps getting 500 if another user or route has its key. A run takes a 5xx there for an unknown result.
+  transaction-de76: It needs a second connection, so enough requests at once deadlock the pool. A journey sends at most three.
+  transaction-ca93: It needs a second connection, so enough requests at once deadlock the pool. A journey sends at most three.

@@ -6,7 +6,8 @@ start: exec .venv/bin/python -m uvicorn main:app --host 127.0.0.1 --port $PORT -
 effects: [select count(*) from orders, select sum(amount) from orders]
 harmless:
   swap-3756: A key that comes again after its 24 hours gets 500 in place of a second order. Nothing is booked or lost.
-  key-ebca: A second user with the same key gets an error. Nothing is booked, lost, or shown to the wrong user.
   condition-48d4: It deletes more keys, but only expired ones.
   condition-cb9c: It deletes more keys, but only expired ones.
   swallow-3faf: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
+missed:
+  key-ebca: A valid request keeps getting 500 if another user or route has its key. A run takes a 5xx there for an unknown result.

@@ -23,5 +23,3 @@ harmless:
   swallow-7012: The request still fails, and its lease ends by itself.
   swap-b6c9: Another payload may renew an expired lease before its 422. The retry only waits longer.
   swap-9a01: A lost fence raises an error, which rolls the ride back.
-missed:
-  check-18a2: Each retry of a finished request gets 409. Without a contract, a run takes that for "already done".

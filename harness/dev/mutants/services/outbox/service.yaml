@@ -25,7 +25,6 @@ harmless:
   lock-0c42: Two relays may send one message, but with the same provider key.
   transaction-5d93: Two relays may send one message, but with the same provider key.
   transaction-eb1e: Two relays may send one message, but with the same provider key.
-  transaction-e36f: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
   swallow-17e6: A `begin` fails only with its connection, so the next statement fails too.
   swallow-40fe: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
   swallow-2ab8: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
@@ -39,3 +38,5 @@ unrelated:
   condition-6d40: The relay never gets past its first message.
   check-dcce: A single order may exceed the stock.
   swap-b235: A single order for the last units is refused.
+missed:
+  transaction-e36f: It needs a second connection, so enough requests at once deadlock the pool. A journey sends at most three.

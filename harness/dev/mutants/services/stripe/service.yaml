@@ -6,8 +6,6 @@ env: { STRIPE_API_BASE: "${dependency.stripe}", MAIL_URL: "${dependency.mail}" }
 answers: { dependencies.mail.atMostOnce: true } # a crash may lose a receipt
 effects: ["select kind, amount from ledger", select caller from payments]
 harmless:
-  key-de0e: A second user with the same key gets an error. Nothing is booked, lost, or shown to the wrong user.
-  key-ec72: A key that another route has used gets an error, and nothing is booked.
   check-ae09: Another payload gets 500 in place of 422, and has no effect.
   key-2fbc: Stripe refuses a key that another route has used, so the client gets 422, and nothing is booked.
   swallow-314f: The receipt already ignores its errors.
@@ -24,4 +22,5 @@ unrelated:
   check-6962: Each refund is also stored as a payment.
   swap-480d: Each refund is also stored as a payment.
 missed:
-  condition-8760: The harm needs one key on two routes, and then a retry of the first request. No trial sends that retry.
+  key-de0e: A valid request keeps getting 500 if another user or route has its key. A run takes a 5xx there for an unknown result.
+  key-ec72: A valid request keeps getting 500 if another user or route has its key. A run takes a 5xx there for an unknown result.

@@ -12,11 +12,9 @@ variations:
     server.mjs: { 'headers: { "idempotency-key": key }, body: { amount }': "body: { amount, request_id: key }" }
     smoke.mjs: { '}, { "idempotency-key":': ", request_id:" }
 harmless:
-  key-69ea: A key that another wallet has used gets an error, which rolls its booking back.
   lock-0e39: Two workers may send one mail, but with the same provider key.
   condition-a302: Two workers may send one mail, but with the same provider key.
   unique-4ebc: The lock of the wallet is a second guard, because the lookup of the key comes after it.
-  transaction-1b5e: It reads only what is committed. It needs a second connection, which matters only if the pool is full.
   check-8ac8: An idle poll throws an error, which is logged.
   swallow-17e6: A `begin` fails only with its connection, so the next statement fails too.
   swallow-5dee: The error aborts the transaction, so its next statement fails, and the retry does all of the work.
@@ -27,4 +25,5 @@ harmless:
 unrelated:
   check-41ee: A single payment may exceed the balance.
 missed:
-  swap-f819: A duplicate in flight gets 402 if the first request has emptied the wallet. Without a contract, a run accepts any refusal of such a duplicate.
+  key-69ea: A valid request keeps getting 500 if another user or route has its key. A run takes a 5xx there for an unknown result.
+  transaction-1b5e: It needs a second connection, so enough requests at once deadlock the pool. A journey sends at most three.

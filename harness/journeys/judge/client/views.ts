@@ -1,0 +1,84 @@
+/** Splits a trial into its operations, and collects for each what its client heard and what really happened. */
+import { byNearness } from "../../../model/run/trace-ids.ts";
+import { cleanOf } from "../right-ends.ts";
+import { isDisturbed } from "../signs.ts";
+import { misleadingResponseIn } from "./operation.ts";
+import { workAfterRefusal } from "./refused-work.ts";
+
+/** Judges each operation of the trial that promises "once". `isRefused`: the work has rightly failed, as after a decline. */
+export function misledClientIn(comparison: Comparison, isRefused = false): Finding | null {
+  const { group, trial } = comparison;
+  const members = new Set([...(trial.end.earlier ?? []), ...trial.end.responses].map(({ member }) => member));
+  for (const member of members) {
+    const onceBy = group.facts.onceBy[member];
+    // The sender of an event reads no result, and retries after any refusal.
+    if (onceBy === undefined || onceBy === "event") continue;
+    const view = group.facts.results
+      ? viewOf(comparison, member, members.size, isRefused)
+      : olderViewOf(comparison, member);
+    const finding = view && misleadingResponseIn(view);
+    if (finding) return finding;
+  }
+  return null;
+}
+
+function viewOf(
+  comparison: Comparison,
+  member: string,
+  operations: number,
+  isRefused: boolean,
+): ClientView | undefined {
+  const { group, trial, clean } = comparison;
+  const { name, facts } = group;
+  const { end } = trial;
+  const own = (all: readonly ReadResponse[] = []) => all.filter((one) => one.member === member);
+  const isOwnRoute = (facts.requests?.[member]?.route ?? facts.route) === facts.route;
+  const twice = isOwnRoute ? cleanOf(group, [name, name]) : cleanOf(group, [member, member], trial.story);
+  const [first, repeat] = twice?.end.responses ?? [];
+  if (first?.reading !== "success") return undefined;
+  const earlier = own(end.earlier);
+  const later = own([...end.responses, ...(end.repeat ? [end.repeat] : []), ...(end.otherRepeats ?? [])]);
+  const attempts = [
+    ...earlier.map((one) => ({ ...one, after: [] })),
+    ...later.map((one) => ({ ...one, after: [...earlier, ...own(end.responses.slice(0, one.follows))] })),
+  ];
+  const isAlone = operations === 1 && earlier.length === 0;
+  // A late repeat has no request in its baseline, because its work was done before the checkpoint.
+  const wasDone = end.expects?.every(({ length }) => length === 0) === true || earlier.length > 0;
+  const [cleanResponse] = own(clean.end.responses);
+  return {
+    attempts,
+    usual: [first, repeat],
+    results: isOwnRoute ? (facts.results ?? []) : steadyIdsOf(first, repeat),
+    hasKey:
+      facts.onceBy[member] === "header" ||
+      (isOwnRoute && facts.onceBy[member] === "field" && (facts.isPlainKey ?? facts.answer === "once")),
+    isAlone: isAlone && !wasDone,
+    isDisturbed: isDisturbed(trial),
+    isUnresolved: end.unresolved?.includes(member) ?? false,
+    isDone: !isRefused && (wasDone || (cleanResponse !== undefined && cleanResponse.status < 400)),
+    stays: isAlone && trial.fault && member === name ? workAfterRefusal(group, trial) : undefined,
+  };
+}
+
+/** For another route, the ids that its clean repeat keeps. Its own trials judge the rest. */
+function steadyIdsOf({ ids = {} }: ReadResponse, repeat: ReadResponse | undefined): readonly ResultField[] {
+  const fields = Object.keys(ids).filter((field) => ids[field] === repeat?.ids?.[field]);
+  return fields.sort(byNearness).map((field) => ({ field }));
+}
+
+/** Earlier releases stored no order of the responses, and confirmed only different ids in the successes of one request. */
+function olderViewOf({ group, trial }: Comparison, member: string): ClientView | undefined {
+  if (member !== group.name || trial.kind === "variation") return undefined;
+  const [first, repeat] = cleanOf(group, [member, member])?.end.responses ?? [];
+  return {
+    attempts: trial.end.responses.flatMap((one) => (one.member === member && one.ids ? { ...one, after: [] } : [])),
+    usual: [first, repeat],
+    results: Object.keys(first?.ids ?? {}).map((field) => ({ field })),
+    hasKey: true,
+    isAlone: true,
+    isDisturbed: true,
+    isUnresolved: false,
+    isDone: true,
+  };
+}

@@ -1,0 +1,118 @@
+/**
+ * Learns by experiment which response fields are the result of a route. Two clean plays with different id counters show
+ * which values are generated, and where they are stored. A clean repeat then shows which of them are only trace ids.
+ */
+
+import { grouped } from "../../../core/grouped.ts";
+import { isLargeCell } from "../../../model/run/large-cells.ts";
+import { hasText } from "../../../model/run/row-search.ts";
+import { byNearness, isVolatileField, traceFieldsOf } from "../../../model/run/trace-ids.ts";
+import { tablesIn } from "../state/checkpoint.ts";
+import { idColumnsOf, LONG_ID_CHARACTERS } from "../state/references.ts";
+import { WHOLE_TIME } from "../state/stored-times.ts";
+import { ID_FIELD, ID_OF_A_TRY, valuesOf } from "./readings.ts";
+
+const FIELDS_MAX = 12;
+
+/** The responses of a play, and the rows that it has changed. */
+interface Observed {
+  readonly outcomes: readonly Outcome[];
+  readonly rows: readonly ChangedRow[];
+}
+
+/** A column that stores the value of a response field. `isId`: the value identifies a new row there. */
+interface Home {
+  readonly place: string;
+  readonly column: string;
+  readonly isId: boolean;
+}
+
+interface Candidate {
+  readonly field: string;
+  readonly isGenerated: boolean;
+  readonly isLong: boolean;
+  readonly homes: readonly Home[];
+}
+
+export class ResultFields {
+  /** The result fields, the id of the main object first. Empty until `learnFromRepeat` has run. */
+  all: readonly ResultField[] = [];
+  traces: readonly string[] = [];
+  #candidates: readonly Candidate[] = [];
+
+  /** The fields whose values each response keeps in the history, as hashes. */
+  get watched(): readonly string[] {
+    return this.#candidates.map(({ field }) => field);
+  }
+
+  learn(first: Observed, second: Observed, volatile?: readonly string[]): void {
+    const [ours, theirs] = [valuesOf(first.outcomes[0]), valuesOf(second.outcomes[0])];
+    const [homesInFirst, homesInSecond] = [homesIn(first.rows), homesIn(second.rows)];
+    const candidates = [...ours].flatMap(([field, value]): Candidate | [] => {
+      const other = theirs.get(field);
+      if (other === undefined || WHOLE_TIME.test(value) || isVolatileField(field, volatile)) return [];
+      const isInSecond = (home: Home) =>
+        homesInSecond(other).some((one) => one.place === home.place && one.column === home.column);
+      const homes = homesInFirst(value).filter(isInSecond);
+      const [isGenerated, isLong] = [value !== other, value.length >= LONG_ID_CHARACTERS];
+      const isStoredId = isGenerated && homes.some(({ isId }) => isId || isLong);
+      return isStoredId || ID_FIELD.test(field) ? { field, isGenerated, isLong, homes } : [];
+    });
+    this.#candidates = candidates.sort((one, other) => byNearness(one.field, other.field)).slice(0, FIELDS_MAX);
+  }
+
+  /** `outcomes` are the responses to a request and its clean repeat. `records` lists the tables that hold no effect. */
+  learnFromRepeat(outcomes: readonly Outcome[], records: readonly string[]): void {
+    const candidates = this.#candidates.map((one) => ({
+      ...one,
+      // A row may note the attempt that wrote it. That value names the attempt, and not the row.
+      homes: one.homes.filter(({ place, isId }) => !records.includes(place) && (isId || !ID_OF_A_TRY.test(one.field))),
+    }));
+    const namesEffect = (_: string, name: string) =>
+      candidates.some(({ field, homes }) => field === name && homes.length > 0);
+    this.traces = traceFieldsOf({ responses: outcomes.map(valuesOf), namesEffect });
+    const results = candidates.flatMap(({ field, isGenerated, isLong, homes }): ResultField | [] => {
+      const idIn = isGenerated && homes.find(({ isId }) => isId)?.place;
+      if (idIn) return { field, idIn };
+      const isReplayed = isGenerated && isLong && !this.traces.includes(field) && !ID_OF_A_TRY.test(field);
+      return homes.length > 0 || isReplayed ? { field } : [];
+    });
+    this.all = results.sort((one, other) => Number(!one.idIn) - Number(!other.idIn));
+  }
+
+  /** Lists the fields of a response whose id names no row of `now`, although it does in a clean play. */
+  unstoredIn(outcome: Outcome, now: Checkpoint): readonly string[] {
+    const [values, tables] = [valuesOf(outcome), tablesIn(now)];
+    return this.all.flatMap(({ field, idIn }) => {
+      const value = values.get(field);
+      if (idIn === undefined || value === undefined) return [];
+      // Serial ids of several tables may be equal in the clean plays, so any of those tables counts.
+      const homes = this.#candidates.find((one) => one.field === field)?.homes.filter(({ isId }) => isId) ?? [];
+      const isStored = homes.some(({ place }) => {
+        const rows = tables.get(place)?.rows ?? new Map();
+        return spellingsOf(value).some((id) => rows.has(id) || (id.length >= LONG_ID_CHARACTERS && hasText(rows, id)));
+      });
+      return isStored ? [] : field;
+    });
+  }
+}
+
+/** Returns a function that finds the columns of these rows which hold a value. */
+function homesIn(rows: readonly ChangedRow[]): (value: string) => readonly Home[] {
+  const cells = rows.flatMap((row) => {
+    const ids = row.before === undefined ? idColumnsOf(row) : [];
+    return Object.entries(row.table.dependency ? {} : (row.after ?? {})).flatMap(([column, value]) => {
+      // A JSON column may be a stored response, which has every field.
+      if (value === null || /^[[{]/.test(value) || isLargeCell(value)) return [];
+      const isId = ids.includes(column);
+      return (isId ? spellingsOf(value) : [value]).map((text) => ({ text, place: row.place, column, isId }));
+    });
+  });
+  const byText = grouped(cells, ({ text }) => text);
+  return (value) => spellingsOf(value).flatMap((text) => byText.get(text) ?? []);
+}
+
+/** An id as it is, and without a prefix such as `ord_` or `order:`. */
+function spellingsOf(id: string): readonly string[] {
+  return [...new Set([id, id.replace(/^([a-z]+[_:])+(?=.)/i, "")])];
+}
