@@ -45,6 +45,7 @@ import {
   unguardedRepeat,
   unrecordedRequest,
 } from "./repairs/repeats.ts";
+import { misleadingReplay, storedRefusal, unknownAsDecline, unlockedByLoser, unstoredId } from "./repairs/responses.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
 
@@ -65,7 +66,16 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     unrecordedRequest,
     unguardedRepeat,
   ],
-  race: [deletedKey, racingProviderKeys, expiredLease, releasedLock, readBesideWrite, unlockedRead, ignoredGuard],
+  race: [
+    unlockedByLoser,
+    deletedKey,
+    racingProviderKeys,
+    expiredLease,
+    releasedLock,
+    readBesideWrite,
+    unlockedRead,
+    ignoredGuard,
+  ],
   order: [earlyEvent, lateEvent],
   fault: [
     ignoredLookupError,
@@ -92,6 +102,9 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
 
 /** The rules for a trial that went wrong only in its final retry, which points to a lost or unsaved idempotency key. */
 const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, ignoredKeyError, keyInRedis, keyAfterWork];
+
+/** The rules whose pattern may show in any kind of trial. */
+const OF_RESPONSES: readonly Rule[] = [storedRefusal, unknownAsDecline, unstoredId, misleadingReplay];
 
 /** The rules for fuzzed sequences. The other fault rules assume that only the first request had a fault. */
 const OF_SEQUENCE: readonly Rule[] = [
@@ -120,5 +133,5 @@ function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule
   const rules = route.trial === words ? ofTrial : OF_FINAL_REPEAT.slice(0, fault ? undefined : 1);
   // Skip `keyLifeRepair` for fuzzed trials.
   // It assumes that the route handles plain errors correctly, which the fuzzer has not checked.
-  return [identityRepair, ...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
+  return [identityRepair, ...OF_RESPONSES, ...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
 }

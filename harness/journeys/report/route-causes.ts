@@ -95,7 +95,9 @@ function withFurtherSteps([lead, ...others]: readonly [Listed, ...Listed[]]): Li
   const text = [
     repair.text,
     ...steps,
-    ...routes.map(([name, [one]]) => `For ${name}, use ${transactionOf(one)}.`),
+    ...routes.flatMap(([name, [one]]) =>
+      transactionOf(one) === transactionOf(lead) ? [] : `For ${name}, use ${transactionOf(one)}.`,
+    ),
   ].join("\n");
   const facts = [...repair.facts, ...kinds.map(({ route }) => `The same code fails in ${routeHeadline(route)}.`)];
   return { ...lead, reported: { ...lead.reported, advice: adviceOf({ ...repair, text, facts }) } };

@@ -45,7 +45,8 @@ function scriptFor(failed: FailedTrial, script: TrialScript) {
       ({ change }) =>
         change.kind !== "call" && (tables.length === 0 || tables.some((one) => change.place.endsWith(one))),
     );
-  const isSequence = steps.length > 1 && members.length > 1;
+  const isOneOperation = trial.kind === "repeat" && !trial.plan?.start && `${trial.end.expects}` === members[0];
+  const isSequence = !isOneOperation && steps.length > 1 && members.length > 1;
   // A control run of different requests in turn would be the trial itself.
   const reads =
     isSequence && steps.flat().length === members.length
@@ -65,11 +66,15 @@ function scriptFor(failed: FailedTrial, script: TrialScript) {
     reads,
     fields,
     once: members.flatMap((name, at) => (name in group.facts.onceBy || isRepeat ? at : [])),
+    ...(isOneOperation && { isOneOperation }),
     rounds,
     requestsMax: rounds * PLAYS_PER_ROUND * (script.setup.length + steps.flat().length + 2 * reads.length),
-    pauseMs: group.hasBackgroundWork ? PAUSES_MS.withJobs : PAUSES_MS.plain,
+    pauseMs:
+      group.hasBackgroundWork || group.trials.some(({ end }) => end.isInJob || end.beforeJobs)
+        ? PAUSES_MS.withJobs
+        : PAUSES_MS.plain,
     urls: trial.end.needsTwoReplicas || trial.plan?.crossesReplicas ? 2 : 1,
-    query: queryFor(failed),
+    query: [...(isRace ? ["A race can miss, or need two replicas: give one URL for each."] : []), ...queryFor(failed)],
   };
   return { harm: violation.harm, canSee: checks.length > 0, script: scriptOf(routeHeadline(route), plan, checks) };
 }
@@ -92,7 +97,7 @@ function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
   const last = script.members[steps.at(-1)?.[0] ?? 0];
   const own = all.filter(({ member }) => member === last);
   if (steps.some(({ length }) => length > 1) || own.at(-1)?.reading !== "refusal") return {};
-  if (own[0]?.reading === "success") return { check: changedRetry };
+  if (own[0]?.reading === "success" || trial.end.earlier?.length) return { check: changedRetry };
   // A refusal that leaves its key behind shows in the response to its retry.
   const leavesKey = route.places.every((place) => group.facts.evidence?.holdsKey.includes(place));
   return leavesKey ? { check: changedRetry, steps: [...steps, ...steps.slice(-1)] } : {};

@@ -18,7 +18,9 @@ const COVERED = [
   "commit-key-with-effect",
   "do-not-replay-failures",
   "expire-claims",
+  "refusal-keeps-record",
   "release-own-claim",
+  "replay-first-response",
   "stop-after-failed-lookup",
 ];
 
@@ -59,6 +61,7 @@ function blameOtherTables(one: Listed, other: Listed): boolean {
 export function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
+  if (ours.name === theirs.name && lead.repair?.includes?.includes(otherRepair?.id ?? "")) return true;
   if (isInSameKeyLayer(lead, other)) return true;
   if (lead.repair?.isWholeClaim && new Set(other.trial.sent).size > 1) return false;
   // Keep these two defects apart: an idempotency key with too wide a scope, and a payload that is not compared.

@@ -3,6 +3,7 @@
  * That must happen during the run: the history hides tokens, so it cannot show which response gave them.
  */
 
+import { onceFor } from "../../core/once-for.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
@@ -10,7 +11,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
-import { holds } from "../play/state/checkpoint.ts";
+import { type Checkpoint, holds } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { sequenceOf } from "../record/record-test.ts";
 import { ScriptValues } from "../record/script/script-values.ts";
@@ -20,6 +21,9 @@ import type { JourneyRoute } from "./journey-route.ts";
 const LIMITS = { setup: 80, reads: 3, atOnce: 4 };
 /** The history shows a large body as its size, and binary data with replacement characters. */
 const UPLOAD = /^\(\d+ bytes\)$|\ufffd/;
+
+/** Each answer costs a search of all stores, so the trials of a recording share them. */
+const newTextsOf = onceFor((_: Checkpoint) => new Map<string, boolean>());
 
 export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]): readonly ConfirmedTrial[] {
   const { trialPlans } = route.run.plays.tools.stage.state;
@@ -44,7 +48,11 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
   const isSecret = (value: string): boolean => redacted(value, secrets) !== value;
   const values = new ScriptValues({
     isSecret,
-    isNew: (value) => !holds(start, value) && holds(end, value),
+    isNew: (value) => {
+      const answers = newTextsOf(end);
+      if (!answers.has(value)) answers.set(value, !holds(start, value) && holds(end, value));
+      return answers.get(value) === true;
+    },
     signingKeys: [...Object.values(target.file.start?.env ?? {}).map(String), ...secrets],
   });
   const linked = earlier.map((one) => ({ one, request: values.ofSetup(one) }));
@@ -80,7 +88,9 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
   const first = reused[0]?.one ?? sent[0];
   const { secrets: variables, keys, names } = values;
   return {
-    secrets: variables,
+    secrets: variables.filter(
+      (name) => name === "SIGNING_SECRET" || texts.some((text) => text.includes(`{{${name}}}`)),
+    ),
     keys,
     names,
     setup: setup.slice(0, setup.length - reused.length),

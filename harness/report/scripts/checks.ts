@@ -66,17 +66,21 @@ export const otherRead: Check = async (round, plan, play, memory) => {
   };
   if (!round.after.every(({ ok }) => ok) || round.replies.some(({ status }) => status >= 500)) return undefined;
   // The accepted requests must end as they do in turn. Only values on which two such control runs agree count.
-  const all = round.replies.flatMap(({ ok, request }) => (ok ? request : []));
+  const all = round.replies.flatMap(({ ok, request }) => (ok ? (plan.isOneOperation ? 0 : request) : []));
   const accepted = all.filter((one, at) => !plan.once.includes(one) || all.indexOf(one) === at);
   const orders = plan.steps.length > 1 || new Set(all).size < 2 ? [accepted] : [accepted, accepted.toReversed()];
   const [actual, results] = [changesOf(round), [] as (string | false | undefined)[]];
+  const got = (name: string) => actual.get(name) ?? "changed by 0";
+  // Only a list or a running total would show a second effect. The fields of one new object would not.
+  const addsUp = (name: string) =>
+    name.includes("/*") || round.before.some(({ fields }) => fields.has(name.split(" ")[0] ?? ""));
   for (const order of orders) {
     const [earlier, control] = [memory.get(`${order}`), changesOf(await play(order.map((one) => [one])))];
     memory.set(`${order}`, control);
     const steady = [...control].filter(([name, value]) => earlier?.get(name) === value);
-    const [name, expected] = steady.find(([one, value]) => actual.has(one) && actual.get(one) !== value) ?? [];
-    const showsWork = steady.some(([, value]) => /^changed by (?!0$)/.test(value));
-    results.push(name ? `${name} ${actual.get(name)}. In a control run it ${expected}` : showsWork ? false : undefined);
+    const [name, expected] = steady.find(([one, value]) => got(one) !== value) ?? [];
+    const showsWork = steady.some(([one, value]) => addsUp(one) && /^changed by (?!0$)/.test(value));
+    results.push(name ? `${name} ${got(name)}. In a control run it ${expected}` : showsWork ? false : undefined);
   }
   return results.includes(false) ? false : results.includes(undefined) ? undefined : results[0];
 };

@@ -10,6 +10,8 @@ export interface ScriptPlan extends ScriptRequests {
   readonly urls: number;
   /** The requests that must take effect once, however often they succeed. */
   readonly once: readonly number[];
+  /** All requests are forms of the first one, such as its retry with a new token. */
+  readonly isOneOperation?: true;
   /** The fields of a response that the checks compare. */
   readonly fields: readonly string[];
   /** The status that broke a promise, and the step that got it. */
@@ -75,7 +77,8 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     const values = new Map(plan.secrets.map((name) => [name, process.env[name] ?? ""]));
     values.set("now", String(Math.floor(Date.now() / 1000)));
     for (const [name, value] of Object.entries(plan.keys)) values.set(name, varied(value));
-    for (const [name, value] of Object.entries(plan.names)) values.set(name, variesNames ? varied(value) : value);
+    for (const [name, value] of Object.entries(plan.names))
+      values.set(name, variesNames ? varied(value.replace(/(?=@|$)/, "aaaaaaaa")) : value);
     const orAsRecorded = (problem: string) => {
       if (!variesNames || Object.keys(plan.names).length === 0) throw new Error(problem);
       variesNames = false;

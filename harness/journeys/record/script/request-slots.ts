@@ -2,7 +2,6 @@
 import { parseJson } from "../../../core/json.ts";
 import { asLiteral, type ScriptRequest } from "../../../model/run/script-plan.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { wholeBodyOf } from "../exact-request.ts";
 
 export interface Slot {
   readonly kind: "path" | "header" | "field";
@@ -48,6 +47,11 @@ export function withPlaceholders(request: HttpRequest, nameOf: Naming): ScriptRe
   };
   const inHeader = (name: string, text: string): string => {
     if (name === "cookie") return inPairs(text, "; ", String);
+    if (/key/.test(name) && text.includes(", "))
+      return text
+        .split(", ")
+        .map((one) => inHeader(name, one))
+        .join(", ");
     const [, start = "", value = "", end = ""] = /^(\w+ |")?(.*?)("?)$/.exec(text) ?? [];
     return start + (placeholder({ kind: "header", name, value }) ?? asLiteral(value)) + end;
   };
@@ -58,7 +62,7 @@ export function withPlaceholders(request: HttpRequest, nameOf: Naming): ScriptRe
   const headers = Object.entries(request.headers).filter(
     ([name, value]) => !OF_TRANSPORT.test(name) && value !== "*/*",
   );
-  const text = wholeBodyOf(request);
+  const text = request.body;
   const isForm = request.headers["content-type"]?.includes("urlencoded");
   const body = isForm ? inPairs(text, "&", decoded) : parseJson(text) ? inJson(text) : inText(text);
   return {

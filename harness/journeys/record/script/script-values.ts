@@ -89,7 +89,7 @@ export class ScriptValues {
     const placeholder = `${isKey ? "key" : "name"}${++this.#count}`;
     // A key that the reports hide needs only its form.
     const example = this.#knowledge.isSecret(value) ? value.replace(/[a-z\d]/gi, "a") : value;
-    (isKey ? this.keys : this.names)[placeholder] = example;
+    (isKey ? this.keys : this.names)[placeholder] = isKey ? withLongEnd(example) : example;
     this.#chosen.set(value, placeholder);
     return placeholder;
   }
@@ -123,4 +123,9 @@ export class ScriptValues {
     this.#chosen.set(value, variable);
     return variable;
   }
+}
+
+/** A script varies the last word of a key. A short one, as in `order-1`, would soon repeat. */
+function withLongEnd(key: string): string {
+  return key.replace(/[a-z\d]*$/i, (end) => end.padEnd(9, "1"));
 }

@@ -14,6 +14,7 @@ export function jobIgnoresKey(seen: Seen): Repair | undefined {
   return {
     id: "recognise-retries",
     about: late.step,
+    includes: ["acknowledge-after-commit"],
     title: "store one job for each key before you respond",
     text: [
       "In the handler, insert a row for the job with the key under a unique index. If the key exists, start nothing, and send the first response.",

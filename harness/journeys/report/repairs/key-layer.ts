@@ -60,7 +60,7 @@ export function claimSteps(seen: Seen): string {
     "If the key exists, do no work: read its row, and send the stored response.",
     "Store the response in that transaction too, and respond after the commit. On any error, roll back and respond with a 5xx: that frees the key.",
     ofKey.some((one) => !isSql(one)) &&
-      "Redis cannot commit with SQL. Remove its lock, and keep it at most as a cache.",
+      "Redis cannot commit with SQL. Remove its lock, and keep it at most as a cache. Move its checks of the user and the payload to SQL.",
     hasCall &&
       !hasProviderKey &&
       "A rollback cannot undo a call, so send each call with a provider key that is made from this key.",

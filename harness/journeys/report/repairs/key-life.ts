@@ -54,7 +54,7 @@ const REPAIRS = {
     title: "free an abandoned key within the promised lease",
     text: "Shorten the lease, or correct `contract.leaseMs`.",
   },
-} satisfies Record<FaultForm | "retention" | "crash" | "replica" | "lease", Words>;
+} satisfies Record<Exclude<FaultForm, "timeout"> | "retention" | "crash" | "replica" | "lease", Words>;
 
 export function keyLifeRepair(seen: Seen): Repair | undefined {
   const cause = causeOf(seen);
@@ -71,6 +71,7 @@ function causeOf({ trial: { plan, fault, end }, violation }: Seen): keyof typeof
   if (plan?.patienceMs !== undefined) return violation.harm === "twice" ? undefined : "lease";
   if (end.identity?.family === "retention") return "retention";
   if (end.identity?.family === "database-crash") return "crash";
+  if (fault?.form === "timeout") return undefined;
   // A duplicate after a deadlock, a 429, or an outage has the same causes as after any error,
   // so leave it to the general rules.
   const isUsual = violation.kind === "extra-effect" && fault?.form !== "disconnect" && fault?.form !== "decline";

@@ -88,11 +88,12 @@ export function deletedKey({ statements, effects, trial }: Seen): Repair | undef
     ({ step }) => step.hasKey && done.step.type === "statement" && step.transaction === done.step.transaction,
   );
   if (isSameActor(removal, done) && !isCompleted) return undefined;
+  const hasOwner = statements.some(({ step }) => step.hasKey && /owner|token|locked_by/.test(step.text));
   return {
     id: "release-own-claim",
     about: removal.step,
     title: "free a key only if this request holds it and has not completed it",
-    text: "Store an owner with each claim. Delete the record only on the condition that it has this owner and no response.",
+    text: `${hasOwner ? "" : "Store an owner with each claim. "}Delete the record only on the condition that this request owns it, and that it has no response.`,
     facts: [
       `A request without a success commits ${quoted(removal)}. The next one finds no key, and does the work again.`,
     ],

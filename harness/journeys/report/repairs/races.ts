@@ -15,12 +15,16 @@ export function expiredLease({ trial, effects, statements }: Seen): Repair | und
   if (!trial.end.hasExpired || late === undefined || early === undefined) return undefined;
   const unit = late.step.type === "statement" ? late.step.transaction : undefined;
   const write = statements.find((one) => one.step.transaction === unit && isChange(one));
+  const end = statements.find(
+    (one) => one.step.transaction === unit && one.step.hasKey && isChange(one) && !effects.includes(one),
+  );
+  const fence = end ? `Run ${quoted(end)} only` : "In the transaction of this write, update a row";
   return {
     id: "fence-stalled-work",
     about: (write ?? late).step,
     title: "stop stalled work from committing after another request has taken over",
     text: write
-      ? "A lock that expires is not enough. In the transaction of this write, update a row on the condition that the work is still open or still yours. Roll back if that changes no row. No two claims of a key may get the same token."
+      ? `A lock that expires is not enough. ${fence} on the condition that the work is still open or still yours. Roll back if that changes no row. No two claims of a key may get the same token.`
       : "A lock that expires is not enough. Send the call with a provider key that is the same for both requests.",
     facts: ["The lease expires, and another request does the work. The paused one then does it too."],
   };

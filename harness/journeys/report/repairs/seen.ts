@@ -36,6 +36,8 @@ export interface Repair {
   readonly sharedStep?: TracedStep;
   /** It rewrites the code for keys, and so covers the other failures of that code. */
   readonly isWholeClaim?: true;
+  /** The ids of the repairs that it includes, on its own route. */
+  readonly includes?: readonly string[];
 }
 
 const QUOTED_CHARACTERS = { wanted: 100, most: 200 };
