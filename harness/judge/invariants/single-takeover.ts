@@ -81,9 +81,7 @@ function twoResponses(
   marksReplays: boolean,
 ): Violation | null {
   const isVerbatim = contract.replay.body === "verbatim";
-  const other = successes.find(
-    ({ outcome }) => isVerbatim && sayOther(outcome.body, taker.outcome.body, history.contract),
-  );
+  const other = successes.find(({ outcome }) => isVerbatim && sayOther(outcome.body, taker.outcome.body, contract));
   if (other !== undefined) {
     const { expected, actual } = bodyDifference(taker.outcome.body, other.outcome.body);
     return accuse(kind, taker, other, expected, actual);

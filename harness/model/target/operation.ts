@@ -153,7 +153,7 @@ export type Outcome =
       readonly body: Body;
       /** Only for a command. `status` is then 200 or 500, and `body` is the end of its output. */
       readonly exitCode?: number;
-      /** Only in a load or a bench: a rate limit has sent it, although its status is not 429. */
+      /** A rate limit has sent it, although its status is not 429. */
       readonly isThrottled?: true;
     }
   /** Proved not executed, because there was no connection. */

@@ -44,7 +44,7 @@ export class LimitExperiment {
     const { tries = 0, isOver = true } = this.#trials.get(kindOf(outcome)) ?? {};
     if (!isOver) return true;
     if (tries >= this.#triesFor(stage, write)) return false;
-    const done = this.#run(stage, write, outcome).finally(() => {
+    const done = this.#run(stage, write, outcome).then(() => {
       trial.isOver = true;
     });
     const trial: Trial = { tries: tries + 1, done, isOver: false };
@@ -59,10 +59,15 @@ export class LimitExperiment {
     await this.#trials.get(kindOf(outcome))?.done;
   }
 
+  /** Its experiment has not reached its end, such as at the cap. */
+  isUndecided(outcome: Outcome): boolean {
+    return this.#trials.get(kindOf(outcome))?.isOver === false;
+  }
+
   #triesFor({ target }: StageParts, write: Write): number {
     const { attempt, outcome } = write;
     const isPlanned = attempt.condition !== null || !(attempt.endpoint in target.file.operations);
-    if (isPlanned || this.#meter.writesLeft <= CONTROLS.least) return 0;
+    if (isPlanned) return 0;
     if (namesLimit(outcome)) return TRIES;
     if (!this.#meter.hasServed) return 0;
     const isValid = attempt.payload.kind === "original" && attempt.key !== null && attempt.malformed === null;

@@ -80,7 +80,7 @@ export class Meter {
   }
 
   get counts(): Spending {
-    const { statuses } = this.limits;
+    const statuses = [...new Set([...this.limits.statuses, ...this.#readLimits.statuses])];
     return {
       writes: this.writes.length,
       reads: this.#reads,

@@ -39,7 +39,8 @@ export async function meteredBurst(
           return one.last.outcome;
         });
     } finally {
-      for (const [index, { last }] of refused) onCompleted(index, last, 0);
+      for (const [index, { last }] of refused)
+        onCompleted(index, { ...last, outcome: throttling.marked(last.outcome) }, 0);
     }
     return first.map((completion, index) => refused.get(index)?.last ?? completion);
   };

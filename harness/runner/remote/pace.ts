@@ -21,6 +21,8 @@ const ARRIVAL_MS = 400;
 /** A race needs two requests. A lower limit makes the window longer instead. */
 const BURST_MIN = 2;
 const WINDOW_MS_MAX = 8_000;
+/** A limit that allows no burst, as nginx by default, also needs a gap between requests. It applies up to this rate. */
+const SPACED = { requests: 4, gapMs: 250 };
 /** After a 429, this share of the rate that the service has served remains. */
 const SLOWER = 0.7;
 /** After so many requests without a 429, the rate grows by a tenth. One stray 429 must not slow a whole run. */
@@ -33,6 +35,7 @@ export class Pace {
   readonly #declared: Rate | undefined;
   #learned: Rate | undefined;
   #isProved: boolean;
+  #isSpaced = false;
   #tickets: Ticket[] = [];
   #queue: Promise<unknown> = Promise.resolve();
   #pausedUntil = 0;
@@ -91,6 +94,8 @@ export class Pace {
       this.#tickets = this.#tickets.filter(({ sentAt }) => sentAt > keptFrom);
     const usedIn = (ms: number): number => this.#tickets.filter((one) => arrivalOf(one) > now - ms).length;
     if (isAlone && usedIn(SECOND_MS) > 0) return false;
+    if ((this.#learned?.requests ?? Infinity) <= SPACED.requests && this.#isSpaced && usedIn(SPACED.gapMs) > 0)
+      return false;
     const fits = ({ requests, perMs }: Rate): boolean => usedIn(perMs) <= Math.max(0, requests - count);
     return this.#rates().every(fits) && (count > 1 || !this.#isCrowded(now));
   }
@@ -107,10 +112,14 @@ export class Pace {
   #lowerRate({ sentAt }: Ticket): void {
     const { requests = Infinity, perMs = SECOND_MS } = this.#learned ?? {};
     const served = this.#tickets.filter((one) => !one.isRefused && one.sentAt > sentAt - perMs && one.sentAt <= sentAt);
+    // No longer window helps the second request of a burst.
+    const isOfBurst = served.some((one) => one.sentAt === sentAt);
+    const factor = this.#isSpaced && !isOfBurst ? 2 : 1;
+    this.#isSpaced ||= served.length <= BURST_MIN;
     this.#learned =
       requests > BURST_MIN
         ? { requests: Math.max(BURST_MIN, Math.floor(SLOWER * Math.min(requests, served.length))), perMs }
-        : { requests, perMs: Math.min(WINDOW_MS_MAX, 2 * perMs) };
+        : { requests, perMs: Math.min(WINDOW_MS_MAX, factor * perMs) };
     this.#refused = undefined;
     this.#slowedAt = performance.now();
     this.#sinceChange = 0;

@@ -59,6 +59,14 @@ class Throttling {
     return false;
   }
 
+  /** For the history. If the cap leaves no request to get past a limit, its 503 must not count as a server error. */
+  marked(outcome: Outcome): Outcome {
+    const isOfLimit = this.#meter.limits.has(outcome) || this.#limit.isUndecided(outcome);
+    return outcome.kind === "responded" && isOfLimit && statusOf(outcome) !== 429
+      ? { ...outcome, isThrottled: true }
+      : outcome;
+  }
+
   /** Calls `sendAgain` until the rate limit lets the request through. Throws `Spent` if it may not be sent again. */
   outlast(stage: StageParts, first: Write, sendAgain: () => Promise<Outcome>): Promise<void> {
     const wait = this.#outlast(stage, first, sendAgain).finally(() => this.#waits.delete(wait));

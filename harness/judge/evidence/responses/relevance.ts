@@ -48,7 +48,7 @@ export function hasSeveralIds(history: History): boolean {
       return isPlain && isSuccess(history, one) ? [one] : [];
     }),
   );
-  const byIds = changesIn(byKey.map((own) => own.map((one) => idsIn(history, one))));
+  const byIds = changesIn(byKey.map((own) => own.map((one) => idsIn(one, history.contract))));
   if (byIds !== null) return byIds;
   // No value looks like an id. Any other may then name the result, such as `payment_request_id`.
   const unmarked = byKey.map((own) => own.filter((one) => !isMarkedReplay(history.contract, one)));

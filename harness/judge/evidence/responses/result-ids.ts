@@ -37,7 +37,7 @@ export function severalResults(history: History, group: KeyGroup): SeveralResult
   if (fields.length === 0) return null;
   const results: { readonly success: RecordedResponse; readonly ids: Ids }[] = [];
   for (const success of all) {
-    const ids = idsIn(history, success);
+    const ids = idsIn(success, history.contract);
     const isNew = (other: Ids): boolean => {
       const shared = fields.filter((field) => ids.has(field) && other.has(field));
       // One id that stays proves one result, whatever else has changed.
@@ -132,7 +132,7 @@ function observe(
           : one === success || one.invokedAt > success.completedAt,
       );
     replicas.add(success.attempt.replica);
-    for (const [field, value] of idsIn(history, success)) {
+    for (const [field, value] of idsIn(success, history.contract)) {
       const behaviour = fields.get(field) ?? { firsts: [], repeats: 0, changes: 0 };
       fields.set(field, behaviour);
       const earlier = values.get(field);
@@ -148,10 +148,10 @@ function observe(
  * a request id that replays repeat from the id of an object.
  */
 export function idsIn(
-  { contract }: History,
   { attempt: { request, reference, key }, outcome: { body } }: RecordedResponse,
+  contract?: History["contract"],
 ): Ids {
-  const fields = bodyFields(wholeText(steadyBody(body, contract.replay.volatile))?.trim() ?? "", "");
+  const fields = bodyFields(wholeText(steadyBody(body, contract?.replay.volatile))?.trim() ?? "", "");
   const values = [...fields.keys()].map((field) => [field, fieldText(fields, field)] as const);
   const sent = new Set(`${request.path} ${request.body}`.match(/[\w-]+/g));
   const isOwn = (value: string): boolean =>

@@ -15,7 +15,7 @@ const idsOfOwners = oncePerHistory((history: History) => {
   const found = new Map<string, { keys: number; readonly values: Set<string> }>();
   for (const group of history.groups) {
     const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
-    for (const [field, value] of owner === null ? [] : idsIn(history, owner)) {
+    for (const [field, value] of owner === null ? [] : idsIn(owner, history.contract)) {
       const known = found.get(`${group.endpoint} ${field}`) ?? { keys: 0, values: new Set<string>() };
       found.set(`${group.endpoint} ${field}`, { keys: known.keys + 1, values: known.values.add(value) });
     }
@@ -25,8 +25,8 @@ const idsOfOwners = oncePerHistory((history: History) => {
 
 /** `other` repeats each id that differs from key to key, and changes no number of the first response. */
 export function showsSameResult(history: History, owner: RecordedResponse, other: RecordedResponse): boolean {
-  const ofOther = idsIn(history, other);
-  const own = [...idsIn(history, owner)].filter(([field]) => {
+  const ofOther = idsIn(other, history.contract);
+  const own = [...idsIn(owner, history.contract)].filter(([field]) => {
     const known = idsOfOwners(history).get(`${owner.attempt.endpoint} ${field}`);
     return ofOther.has(field) && known !== undefined && known.keys > 1 && known.values.size === known.keys;
   });
