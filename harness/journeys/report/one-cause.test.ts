@@ -109,3 +109,14 @@ test("a failure with a fault says why it has no script", () => {
     whyNot: "this failure needs an injected fault",
   });
 });
+
+test("a duplicate is blamed for releasing a lock only if it has not taken it", () => {
+  const take = "insert into locks values (?)";
+  const titleWith = (result: string) =>
+    adviceOf({ ...RACE, statuses: [201, 409] }, [0, take], [1, take, { result }], [1, "delete from locks"], [0, INSERT])
+      ?.title;
+  expect([titleWith("INSERT 0 0"), titleWith("INSERT 0 1")]).toEqual([
+    "release a lock only if this request holds it",
+    undefined,
+  ]);
+});

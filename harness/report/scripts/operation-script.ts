@@ -67,7 +67,7 @@ function scriptFor(violation: ReportedViolation, history: History): ReportedScri
     return { whyNot: "this failure needs more requests than a script sends" };
   const requests = operationRequests(steps, history.run, violation.harm === "twice");
   if ("whyNot" in requests) return requests;
-  const { checks, ...compared } = checksOf(violation, steps, own as RecordedResponse[]);
+  const { checks, ...compared } = checksOf(history, violation, steps, own as RecordedResponse[]);
   const rounds = sent.length > steps.length ? Math.floor(BOUNDS.writes / sent.length) : 1;
   const plan = {
     ...requests,
@@ -101,6 +101,7 @@ function stepsOf(attempts: readonly Recorded[], named: readonly Recorded[]): Ste
 }
 
 function checksOf(
+  history: History,
   { kind, harm, attempts, message }: ReportedViolation,
   steps: Steps,
   responses: readonly RecordedResponse[],
@@ -111,7 +112,7 @@ function checksOf(
   // A correct service accepts one request of a burst too, so a success there shows nothing.
   if (last && step >= 0 && OF_STATUS.includes(kind) && (steps[step]?.length === 1 || !successes.includes(last)))
     return { fields: [], wrong: { step, status: last.outcome.status }, checks: [wrongStatus] };
-  const ids = [...new Set(successes.flatMap((one) => [...idsIn(one).keys()]))];
+  const ids = [...new Set(successes.flatMap((one) => [...idsIn(history, one).keys()]))];
   const bodyOf = ({ outcome }: RecordedResponse) => responseFields(outcome.body.text);
   const varies = (field: string, some: readonly RecordedResponse[]): boolean =>
     new Set(some.flatMap((one) => bodyOf(one).get(field) ?? [])).size > 1;

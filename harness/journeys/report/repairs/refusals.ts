@@ -18,7 +18,7 @@ export function leftByRefusal({ trial, last, route }: Seen): Repair | undefined 
       ? {
           id: "end-refused-claim",
           title: "free the key of a refused request, or store its refusal",
-          text: `Before you send the refusal, delete the unfinished row in ${kept.step.writes[0]}, or complete it with that refusal. Otherwise a retry finds the key in progress.`,
+          text: `Before you send the refusal, delete the unfinished row in ${kept.step.writes[0]}, or complete it with that refusal. Otherwise a retry may find the key in progress.`,
         }
       : {
           id: "commit-writes-together",
