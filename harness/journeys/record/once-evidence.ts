@@ -17,6 +17,7 @@ const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery
 const SIGNATURE = /signature|hmac|-sig$/;
 /** Matches webhook routes. On other routes, a signature field may belong to a signed link or a login. */
 const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
+export const EVENT_ROUTE = /hook|event|notif|callback|inbox|message|\bipn\b/i;
 const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|worker|relay|poll|sync|process)s?($|_)/;
 
 export interface OnceEvidence {
@@ -64,7 +65,11 @@ function guessedEvidence({ request, outcome, before }: Exchanged, route: string)
   const isSigned =
     header(SIGNATURE) !== undefined ||
     (SIGNED_ROUTE.test(route) && fields.some(([name]) => /^(sign|signature|hmac)$/.test(name)));
-  const hasType = fields.some(([name]) => /^(type|event|event_type|topic)$/.test(name));
+  // A client's own request may have an id and a type too, such as `credit`. An experiment decides about that id.
+  const mayBeEvent = (type: string): boolean => isSigned || EVENT_ROUTE.test(route) || /[.:/]|(ed|paid)$/i.test(type);
+  const hasType = fields.some(
+    ([name, value]) => /^(event|event_type|topic)$/.test(name) || (name === "type" && mayBeEvent(value)),
+  );
   const event =
     header(EVENT_HEADER) ?? field(/^(event|delivery|notification)_id$/) ?? (hasType ? field(/^id$/) : undefined);
   const isCreated = outcome?.kind === "responded" && outcome.status === 201;

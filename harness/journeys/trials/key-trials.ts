@@ -6,6 +6,7 @@ import { sequenceTrial } from "../plans/route-plans.ts";
 import { holds } from "../play/state/checkpoint.ts";
 import { clientIdsOf, isNamedAsId, isRandom } from "../record/identity/client-ids.ts";
 import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
+import { EVENT_ROUTE } from "../record/once-evidence.ts";
 import { differentOperationPlans } from "./identity/different-operations.ts";
 import { otherFormPlans } from "./identity/other-forms.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
@@ -81,7 +82,8 @@ export async function prepareKeyTrials(route: JourneyRoute, members: readonly st
 
 /** Explains an empty column that needs a key. "Cannot occur" needs evidence that the request has none. */
 function whyNoKey({ request, run }: JourneyRoute): readonly [CellGap["kind"], string] {
-  if (request.onceBy === "event") return ["impossible", "an event keeps its payload and its sender"];
+  const mayBeOfClient = isSealed(request) && request.key === undefined && !EVENT_ROUTE.test(request.route);
+  if (request.onceBy === "event" && !mayBeOfClient) return ["impossible", "an event keeps its payload and its sender"];
   if (isSealed(request)) return ["partial", NO_SIGNER];
   if (run.facts.repeat?.effect === "runs-again") return ["impossible", "each request is a new operation"];
   const id = clientIdsOf(request).find((one) => one.place === "field" && (isNamedAsId(one) || isRandom(one)));

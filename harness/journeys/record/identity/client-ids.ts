@@ -1,10 +1,10 @@
 /** Finds the values of a request that its client may have made up as an id. Only an experiment shows which is a key. */
 import { randomInt } from "node:crypto";
 import { isCardField, isSecretField, snakeCased } from "../../../model/target/secret-names.ts";
-import { holds } from "../../play/state/checkpoint.ts";
+import { type Checkpoint, holds, tablesIn } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
-import { partsOf, type RequestPart } from "./request-parts.ts";
+import { DISTINCT_CHARACTERS, partsOf, type RequestPart } from "./request-parts.ts";
 
 /** Such a name promises nothing. If the service ignores the field, the run asks about the repeat. */
 const SUGGESTS_KEY =
@@ -31,7 +31,7 @@ export function clientIdsOf({
   const ids = parts.filter((part) => {
     const text = String(part.value);
     if (isOfCaller(part) || typeof part.value === "boolean" || !/[a-z\d]/i.test(text)) return false;
-    if (isNamedAsId(part)) return true;
+    if (isNamedAsId(part)) return !namesStoredObject(part, before);
     const isId = isRandom(part) || (OPAQUE.test(text) && !LABEL.test(snakeCased(part.name)));
     return isId && !hasPassword && !holds(before, text.match(RANDOM_ID)?.[0] ?? JSON.stringify(text));
   });
@@ -39,6 +39,16 @@ export function clientIdsOf({
   return ids
     .sort((one, other) => rankOf(other) - rankOf(one))
     .filter(({ value }, at) => ids.findIndex((one) => one.value === value) === at);
+}
+
+/** A short id is in any store by chance. So `request_id: 5` names an object only if a table of requests has that row. */
+function namesStoredObject({ name, value }: RequestPart, before: Checkpoint): boolean {
+  const text = String(value);
+  if (text.length >= DISTINCT_CHARACTERS) return holds(before, JSON.stringify(text));
+  const [, noun] = /([a-z]+)_id$/.exec(snakeCased(name)) ?? [];
+  return [...tablesIn(before)].some(
+    ([place, { rows }]) => noun && place.toLowerCase().includes(noun) && rows.has(text),
+  );
 }
 
 export function suggestsKey({ place, name }: Pick<RequestPart, "place" | "name">): boolean {

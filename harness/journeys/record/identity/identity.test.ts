@@ -27,6 +27,7 @@ test.each([
   [{ amount: 1250, beleg: "b-17", zeichen: UUID }, {}, ["zeichen", "beleg"]],
   [{ wallet: 1, nonce: 1, reference: "desk" }, {}, ["nonce", "reference"]],
   [{ hold: `auth_${STORED}`, day: "2030-01-02", price: "1250000.50", sku: "mug-1" }, {}, []],
+  [{ request_id: STORED }, {}, []],
   [{ email: `${UUID}@example.com`, nick: "ann17", password: "fake-17" }, {}, []],
   [{}, { "x-merchant-id": "shop-17", "x-api-key": "fake-17", "x-op-key": UUID }, ["x-op-key"]],
 ])("the client's ids in %j with the headers %j are %j", (body, headers, expected) => {

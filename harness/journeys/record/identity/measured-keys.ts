@@ -11,6 +11,7 @@ import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/u
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { type JourneyRequest, withEvidence } from "../journey-requests.ts";
+import { EVENT_ROUTE } from "../once-evidence.ts";
 import { bisect } from "./bisect.ts";
 import { clientIdsOf, freshId, isNamedAsId, isOfCaller, isRandom, suggestsKey } from "./client-ids.ts";
 import { type Probe, probeOf, type Service } from "./probe.ts";
@@ -47,7 +48,9 @@ export async function withMeasuredKeys(
     const own =
       key && partsOf(one.request, one.route).find(({ place, name }) => place === key.place && name === key.name);
     if (own === undefined || own.value === "") return one;
-    const onceBy = one.onceBy === "event" ? "event" : own.place === "header" ? "header" : "field";
+    // A client may sign its requests too.
+    const isEvent = one.onceBy === "event" && (EVENT_ROUTE.test(one.route) || !suggestsKey(own));
+    const onceBy = isEvent ? "event" : own.place === "header" ? "header" : "field";
     return withEvidence(
       { ...one, key: String(own.value), onceBy, isScheduled: false, mayNameObject: mayNameObject(own, one, all) },
       file,
