@@ -285,7 +285,7 @@ async function startTarget(
     useReadyOf: (found) => {
       for (const replica of replicas) replica.useReadyOf(found);
     },
-    cpuMs: () => (stack === null ? cpuMsOfGroup(replicas[0].process.pid) : null),
+    cpuMs: (replica = 0) => (stack === null ? cpuMsOfGroup((replicas[replica] ?? replicas[0]).process.pid) : null),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };
 }

@@ -92,8 +92,8 @@ export interface RunningTarget {
   readonly supervision: Supervision | null;
   /** Restarts wait for the ready request of this `start`. `init` finds that request only after the first start. */
   readonly useReadyOf?: (start: NonNullable<TargetFile["start"]>) => void;
-  /** The CPU time that the first replica has used. Absent or null: it is not known. */
-  readonly cpuMs?: () => number | null;
+  /** The CPU time that a replica has used, by default the first. Absent or null if the system does not report it. */
+  readonly cpuMs?: (replica?: number) => number | null;
   /** Says which replica has ended, or null while all run. Always null for a target that Idemproof did not start. */
   readonly ended: () => string | null;
   /** Says which other server of the environment has ended. The target is not to blame for that. */

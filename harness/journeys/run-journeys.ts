@@ -27,6 +27,7 @@ import { Recheck } from "./trials/schedule/recheck.ts";
 import { recoverByRestarts } from "./trials/schedule/restart-recovery.ts";
 import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
+import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 import { Tiers } from "./trials/schedule/tiers.ts";
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
@@ -37,6 +38,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const phases = again ? undefined : chosen?.scenarios;
   const isQuick = step.isQuick ?? false;
   const { stage, scenario } = tools;
+  const capacity = new SpareCapacity();
   await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
   using traces = new TrialTraces(stage, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
@@ -57,7 +59,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
-    const further = new FurtherEnvironments(journey, isQuick);
+    const further = new FurtherEnvironments(journey, isQuick, capacity);
     const records = () =>
       journey.listed.map((route) =>
         orBareRecord(route.run, () =>
@@ -95,7 +97,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         stage.trialWatch?.countWith?.(() => cellCountOf(journey));
         await journey.begin(
           isWanted,
-          (routes) => further.growFor(routes),
+          (routes) => further.keepGrowing(routes),
           (routes) => tiers.open(routes),
         );
         if (chosen?.routes) journey.lostRoutes = [];

@@ -61,6 +61,10 @@ export const reportedRoute = z.strictObject({
     )
     .optional()
     .describe("The places that count as no effects, and why"),
+  leftMs: z
+    .number()
+    .optional()
+    .describe("If the run ended early: an estimate of the time that the remaining trials need"),
   notCompared: z.array(z.string()).optional().describe("The columns on which its clean plays disagree"),
   key: z
     .strictObject({

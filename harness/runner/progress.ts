@@ -2,6 +2,8 @@
 export interface CellCount {
   readonly done: number;
   readonly left: number;
+  /** An estimate of the remaining time. 0 or absent if there is none yet. */
+  readonly leftMs?: number;
 }
 
 /** Receives the progress of a run, to show it to the user. */

@@ -125,8 +125,9 @@ function shareOf({ done, left }: CellCount): number {
   return done / (done + left);
 }
 
-function cellsText({ done, left }: CellCount): string {
-  return `${counted(done, "cell")} done, ${left} left`;
+function cellsText({ done, left, leftMs = 0 }: CellCount): string {
+  const time = leftMs < 90_000 ? `${10 * Math.ceil(leftMs / 10_000)} s` : `${Math.round(leftMs / 60_000)} min`;
+  return `${counted(done, "cell")} done, ${left} left${leftMs > 0 ? `, about ${time}` : ""}`;
 }
 
 function barOf(share: number): string {

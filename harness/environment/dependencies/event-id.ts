@@ -1,4 +1,6 @@
 /** Finds the id of an event in the body of a call. Its receiver may drop a repeat by that id, as it would by a key. */
+
+import type { Fields } from "../../model/client/request-fields.ts";
 import { fieldText } from "../../model/client/request-fields.ts";
 
 const ID_OF_EVENT = /\/((event|message)[_/-]?(uu)?id|(idempot|dedup)[\w-]*)$/i;

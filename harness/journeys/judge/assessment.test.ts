@@ -2,11 +2,13 @@
  * These fixtures have no `evidence` about table roles, like histories of earlier releases.
  * policy.test.ts covers the rules that need it.
  */
+
 import { describe, expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
+import { isProved } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
 import { routeTallies } from "./route-tallies.ts";
 import { routeObstacles } from "./scorecard.ts";
@@ -237,4 +239,15 @@ describe("the exceptions that a verdict needs", () => {
     expect(levelOf(group(clean, { isScheduled: true }), split)).toBe("note");
     expect(levelOf(group(clean), split)).toBe("failure");
   });
+});
+
+test("a counter in `tables.count` is an effect, also while its row is new", () => {
+  const once = [row("error_logs", { errors: "1" }), set("attempt", "1", "2", "messages")];
+  const route = group({ A200: once, "A200 A200": once }, { repeat: { effect: "changes-nothing", status: 200 } }, [
+    played("A200 A200", once),
+  ]);
+  expect([[], ["error_logs.errors"]].map((count) => isProved({ ...route, rules: { ...route.rules, count } }))).toEqual([
+    false,
+    true,
+  ]);
 });

@@ -4,6 +4,8 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { StateChange, StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn, varyingIn } from "./differences.ts";
 import { isOfEachTry } from "./right-ends.ts";
 

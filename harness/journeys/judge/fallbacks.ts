@@ -1,10 +1,14 @@
 /** Recognizes a fallback: a call fails, and the service finishes the request in another way that it records. */
 
+import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
 import { hasSuccess } from "./right-ends.ts";
 import { moneyIn } from "./roles/calls.ts";
 import { amountOfCall, isOtherQuantity } from "./roles/quantities.ts";
 import { roleOf } from "./roles/roles.ts";
+import type { Comparison } from "./violation.ts";
 
 /**
  * Says what the target file makes of the trial's fallback: its call is `optional`, or the question is `open`.

@@ -10,9 +10,10 @@ import { Trial, type TrialTools } from "../../runner/trials/trial.ts";
 import type { Caller } from "./responses/doubts.ts";
 import type { Guess } from "./responses/guessed-replies.ts";
 import { readResponse, varyingFieldsOf } from "./responses/readings.ts";
+import type { ResultFields } from "./responses/result-fields.ts";
 import { signalsOf } from "./responses/signals.ts";
 import type { RestorableTarget } from "./service/restorable-target.ts";
-import type { Checkpoint } from "./state/checkpoint.ts";
+import type { ChangedRow, Checkpoint } from "./state/checkpoint.ts";
 import { changedRows } from "./state/checkpoint.ts";
 
 /** The client's timeout: `ms`, plus `times` the duration of the recorded request. */
@@ -65,6 +66,8 @@ export interface PlaySetting {
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
   requestOf(member: string): FixedRequest;
+  /** How long the request takes without a fault, at the present load of the machine. */
+  cleanMsOf(member: string): number;
   /** Whether a baseline run of this route writes to the table. */
   writes(place: string): boolean;
 }
@@ -83,6 +86,8 @@ export class Play {
   hasAgedSuccess = false;
   /** Whether the most recent request timed out. */
   isHanging = false;
+  /** How long the most recent request took. */
+  tookMs = 0;
   /** How many effects the request had made when its fault stopped it. Undefined if it went on after the fault. */
   stoppedAfter: number | undefined;
   /** Whether simulating elapsed time changed the outcome of unfinished work. */
@@ -155,7 +160,7 @@ export class Play {
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
-      const { tookMs, attempt } = this.setting.requestOf(member.name);
+      const [{ attempt }, tookMs] = [this.setting.requestOf(member.name), this.setting.cleanMsOf(member.name)];
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
       return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink };
@@ -168,7 +173,8 @@ export class Play {
       const step = target.lastLateSteps.get(member);
       if (step !== undefined && reading === "success") target.gate.expected.add(step);
     }
-    this.isHanging = performance.now() - from >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
+    this.tookMs = performance.now() - from;
+    this.isHanging = this.tookMs >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
     this.outcomes.push(...outcomes);
     this.end.responses = [...this.end.responses, ...read];
     return read;

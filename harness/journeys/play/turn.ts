@@ -1,40 +1,60 @@
 /**
- * Gives a route a time slice, and interrupts it between two trials when the time is up.
+ * Gives a route a slice of time or a number of trials, and then interrupts it between two trials.
  * On resuming, finished trials are not run again.
  */
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 
 class TurnOver extends Error {}
 
-export class Turn<Result> {
-  #endsAt = Infinity;
-  /** The trial results of the interrupted time slice. `#results` has those of the current one. */
-  #earlier = new Map<string, Result>();
-  #results = new Map<string, Result>();
+interface Slice {
+  /** The phase that runs. Its next slice reuses the results of this one. */
+  readonly title: string;
+  readonly ms?: number;
+  readonly trials?: number;
+  /** Whether the work is only a part of the phase, so that its results are kept even if it finishes. */
+  readonly isPart?: boolean;
+}
 
-  /** Runs `work` in a time slice of `mostMs`. Returns false if the time ran out first. */
-  async take(mostMs: number, work: () => Promise<unknown>): Promise<boolean> {
-    this.#endsAt = performance.now() + mostMs;
-    this.#results = new Map();
+export class Turn<Result> {
+  /** For each unfinished phase: the results of its trials so far, by their plans. */
+  readonly #kept = new Map<string, ReadonlyMap<string, Result>>();
+  #slice:
+    | {
+        readonly endsAt: number;
+        trialsLeft: number;
+        readonly earlier: Map<string, Result>;
+        readonly results: Map<string, Result>;
+      }
+    | undefined;
+
+  /** Runs `work` within the limits of the slice. Returns false if the phase has trials left. */
+  async take(
+    { title, ms = Infinity, trials = Infinity, isPart = false }: Slice,
+    work: () => Promise<unknown>,
+  ): Promise<boolean> {
+    const results = new Map(this.#kept.get(title));
+    this.#slice = { endsAt: performance.now() + ms, trialsLeft: trials, earlier: new Map(results), results };
+    this.#kept.set(title, results);
     try {
       await work();
-      this.#earlier = new Map();
-      return true;
+      return !isPart && this.#kept.delete(title);
     } catch (error) {
       if (!(error instanceof TurnOver)) throw error;
-      this.#earlier = this.#results;
       return false;
     } finally {
-      this.#endsAt = Infinity;
+      this.#slice = undefined;
     }
   }
 
   async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
-    const id = JSON.stringify(plan);
-    if (this.#earlier.has(id)) return this.#earlier.get(id) as Result;
-    if (performance.now() > this.#endsAt) throw new TurnOver();
+    const [id, slice] = [JSON.stringify(plan), this.#slice];
+    if (slice === undefined) return work();
+    // A result stands for one trial only, because the rounds of a burst have equal plans.
+    if (slice.earlier.delete(id)) return slice.results.get(id) as Result;
+    if (performance.now() > slice.endsAt || slice.trialsLeft === 0) throw new TurnOver();
+    slice.trialsLeft -= 1;
     const result = await work();
-    if (this.#endsAt !== Infinity) this.#results.set(id, result);
+    slice.results.set(id, result);
     return result;
   }
 }

@@ -67,6 +67,7 @@ function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): R
     cells,
     ...(repeat && { repeat: repeat.effect, status: repeat.status }),
     ...(group.facts.identity && { identity: group.facts.identity }),
+    ...(group.facts.leftMs && { leftMs: group.facts.leftMs }),
     operations: [group.name],
     ...routeNotes(group),
     obstacles: [...routeObstacles(group)],

@@ -11,6 +11,7 @@ import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import {
+  afterFirstEffect,
   burstTrials,
   earlySuccessTrials,
   errorTrials,
@@ -38,6 +39,8 @@ export interface Extent {
   readonly isQuick: boolean;
   /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
   readonly triesJob: boolean;
+  /** Whether to begin with the trial that most often finds a defect, because only a few will run for now. */
+  readonly isTelling?: true;
 }
 
 /** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
@@ -70,8 +73,23 @@ export async function tryRepeat(run: RouteRun): Promise<void> {
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   // Test the job against itself first. Otherwise a race between two workers would be blamed on the duplicate request.
-  if (run.plays.target.polls.size > 0) await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), extent));
-  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
+  const ofJob = run.plays.target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
+  await tryAll(run, extent.isTelling ? ofJob.slice(0, 1) : ofJob);
+  const holds = withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent);
+  // The first hold comes before the request has read anything, so it seldom shows a race.
+  await tryHolds(run, extent.isTelling ? holds.slice(1) : holds, handler, extent);
+}
+
+/** Injects errors after the request's first commit or call, where they leave half of the work. Without one, at its end. */
+export async function tryTellingErrors(run: RouteRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  const halfDone = afterFirstEffect(handler.points).map(({ at }) => at);
+  const all = withoutTriedJobs(errorTrials(handler, extent.isQuick), extent);
+  const telling = all.filter(
+    ({ steps: [step] }) => step?.do === "fail" && (step.fault.id === "reply-lost" || halfDone.includes(step.fault.at)),
+  );
+  await tryAll(run, telling.length > 0 ? telling : all.slice(-1));
+  await tryUnobservedWrites(run, handler, extent);
 }
 
 export async function tryBursts(run: RouteRun, { isQuick }: Extent): Promise<void> {

@@ -7,9 +7,9 @@
  * 1. route-plans.ts makes a plan for each of these steps, such as "the call fails".
  * 2. own-trials.ts passes each plan to `run.try`, and `play/` executes it.
  *
- * The phases that most often find defects come first, and are grouped into tiers. After the `OPENING` phases, schedule/
- * runs one phase on all routes before it starts the next. Between tiers, it restarts the service or records again if a
- * recorded request has stopped working.
+ * The phases that most often find defects come first, and are grouped into tiers. schedule/ first gives each cell its
+ * most telling trials. It then runs one phase on all routes before it starts the next. Work that needs a restart or a
+ * new recording comes last.
  *
  * requests/ makes modified copies of a request, keys/ checks the contract, and life/ tests the expiry and release of
  * idempotency keys. To add a kind of trial, write a `Phase` and list it here.
@@ -32,7 +32,15 @@ import { tryRetention } from "./life/retention-trials.ts";
 import { tryTimeouts } from "./life/timeout-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryLookups } from "./lookup-trials.ts";
-import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
+import {
+  tryBursts,
+  tryDuplicates,
+  tryErrors,
+  tryKills,
+  tryLostResponse,
+  tryRepeat,
+  tryTellingErrors,
+} from "./own-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
 import { tryRetryErrors } from "./retry-errors.ts";
 import { tryRetryRaces } from "./retry-races.ts";
@@ -43,6 +51,10 @@ export interface ListedPhase {
   /** The scorecard column of this phase. A phase that runs no trial must give the reason with `run.noteGap`. */
   readonly situation: SituationId;
   readonly play: Phase;
+  /** The phase's most telling trials, which come before the other trials of all cells. `true`: its first two. */
+  readonly telling?: Phase | true;
+  /** About how many plays the phase takes on a route, until the run has measured it. Default: a few with a key. */
+  readonly plays?: number;
   /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
   readonly scenarios?: readonly string[];
   /**
@@ -79,6 +91,8 @@ export const OPENING: readonly ListedPhase[] = [
     title: "held duplicates",
     situation: "at-once",
     play: ({ run }, extent) => tryDuplicates(run, extent),
+    telling: ({ run }, extent) => tryDuplicates(run, { ...extent, isTelling: true }),
+    plays: 6,
     scenarios: [
       ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],
       ...["retry-while-in-flight", "double-click", "scheduled-run", "work-two-workers"],
@@ -88,6 +102,8 @@ export const OPENING: readonly ListedPhase[] = [
     title: "bursts",
     situation: "at-once",
     play: ({ run }, extent) => tryBursts(run, extent),
+    telling: true,
+    plays: 2,
     scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
     isBasic: true,
     needsFirstEnvironment: true,
@@ -114,10 +130,18 @@ const DUPLICATES: readonly ListedPhase[] = [
     title: "other payloads",
     situation: "payload",
     play: tryOtherPayloads,
+    telling: true,
     scenarios: ["each-field-changed", "other-payload-after-completion"],
     isBasic: true,
   },
-  { title: "other users", situation: "user", play: tryOtherUsers, scenarios: ["same-key-other-caller"], isBasic: true },
+  {
+    title: "other users",
+    situation: "user",
+    play: tryOtherUsers,
+    telling: true,
+    scenarios: ["same-key-other-caller"],
+    isBasic: true,
+  },
   {
     title: "keys of other requests",
     situation: "payload",
@@ -162,11 +186,20 @@ const DUPLICATES: readonly ListedPhase[] = [
 ];
 
 const RACES: readonly ListedPhase[] = [
-  { title: "the last allowed request", situation: "races", play: tryLastAllowed, scenarios: ["race"] },
+  {
+    title: "the last allowed request",
+    situation: "races",
+    play: tryLastAllowed,
+    telling: true,
+    plays: 8,
+    scenarios: ["race"],
+  },
   {
     title: "races with other requests",
     situation: "races",
     play: tryPairs,
+    telling: true,
+    plays: 16,
     scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
   },
   { title: "races after a first request", situation: "races", play: tryLaterRace, scenarios: ["race"] },
@@ -178,6 +211,8 @@ const ERRORS: readonly ListedPhase[] = [
     title: "errors",
     situation: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
+    telling: ({ run }, extent) => tryTellingErrors(run, extent),
+    plays: 10,
     awaitsLateWrites: true,
     scenarios: [
       ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
@@ -234,6 +269,7 @@ const KILLS: ListedPhase = {
   title: "kills",
   situation: "crash",
   play: ({ run }, extent) => tryKills(run, extent),
+  plays: 10,
   scenarios: ["holder-killed", "holder-lost", "work-killed"],
   restarts: true,
 };
@@ -259,6 +295,10 @@ export function phasesUpTo(tier: number): readonly ListedPhase[] {
 }
 
 export const PHASES = phasesUpTo(TIERS.length - 1);
+export const BEFORE_KILLS: readonly ListedPhase[] = PHASES.filter(({ restarts }) => !restarts);
+
+/** The phases with telling trials. A race of two requests goes before a race for a limit, which takes long to prepare. */
+export const TELLING = [...DUPLICATES, ...RACES.toReversed(), ...ERRORS].filter(({ telling }) => telling);
 
 export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice | undefined): boolean {
   return scenarios === undefined || isChosen(scenarios, choice);

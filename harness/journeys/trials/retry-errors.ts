@@ -5,9 +5,11 @@
 
 import { baseNameOf } from "../../model/run/writes.ts";
 import { inTurn, trialOf } from "../../plan/trials/trial-steps.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { ANY_TABLE } from "../play/background/polls.ts";
 import { isSamePoint } from "../play/gate/point-names.ts";
+import type { Phase } from "./journey-route.ts";
 
 const POINTS_MAX = { quick: 2, whole: 8 };
 

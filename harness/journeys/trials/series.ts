@@ -71,6 +71,13 @@ export async function raceAfter(
   // Race the background jobs first, so that their defects are not blamed on other trials in which they overlap by chance.
   for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
     await tryHolds(run, some.map(fromStart), handler, extent);
+  // A duplicate of the last allowed request may miss the key, and then find the limit used up by its own operation.
+  if (
+    hasOwnKey(route) &&
+    !limit.hasRoom &&
+    !(["limit", "duplicate-race", "repeat"] as const).some((family) => run.hasFailed(family))
+  )
+    await tryHolds(run, heldTrials(ours, ours, extent.isQuick).slice(1).map(fromStart), handler, extent);
 }
 
 /** Creates a checkpoint after `start.repeats` requests of the series, and returns the names of the next two requests. */

@@ -2,9 +2,13 @@
  * Sends a third copy after a duplicate has ended, while the first request is still paused.
  * A duplicate that was turned away must not release the lock or the claim of the first request.
  */
+
 import { trialOf } from "../../plan/trials/trial-steps.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
 import { afterFirstEffect } from "../plans/route-plans.ts";
 import { isWrong } from "../play/ending/ending.ts";
+import type { RouteRun } from "../play/route-run.ts";
+import type { Played } from "../play/trial-player.ts";
 
 /** Repeats a passed race of two duplicates with a third copy, if its duplicate ended during the pause. */
 export async function tryThirdCopy(

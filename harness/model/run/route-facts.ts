@@ -87,6 +87,8 @@ export interface RouteFacts {
   readonly notTested?: string;
   /** The route lacks some trials only because the run ended first. */
   readonly isUnfinished?: true;
+  /** For an unfinished route: an estimate of the time that its remaining trials need. */
+  readonly leftMs?: number;
   /** The nondeterministic tables and columns, which no trial of the route compares. */
   readonly varying: Varying;
   /** For each other route: the extra tables and columns to ignore when a trial also sends a request to that route. */

@@ -65,7 +65,7 @@ export const journey = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      "How many copies of the service share the trials. Default: up to 3, by the number of routes and of cores",
+      "How many copies of the service share the trials. Default: more while cores are idle and memory is free, up to 8",
     ),
   pauseMs: z
     .int()

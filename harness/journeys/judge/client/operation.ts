@@ -9,6 +9,10 @@
  * The service's own baselines cannot show these mistakes, because they share them.
  */
 
+import type { ReadResponse, ResultField } from "../../../model/run/route-facts.ts";
+import type { ViolationKind } from "../../../model/run/violation-kind.ts";
+import type { Finding } from "../finding.ts";
+
 interface OrderedResponse extends ReadResponse {
   /** The responses of the operation that had arrived when this attempt was sent. */
   readonly after: readonly ReadResponse[];

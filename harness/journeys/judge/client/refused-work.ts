@@ -1,12 +1,15 @@
 /** Finds the work that stays after a final refusal. A record of the failed attempt is no work, and neither is a reversed one. */
 
 import { routeAt } from "../../../model/run/outbound.ts";
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
+import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { differencesBetween, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn, varyingIn } from "../differences.ts";
 import { hasSuccess, writesOfRequest, writesOnce } from "../right-ends.ts";
 import { moneyIn } from "../roles/calls.ts";
 import { amountOfCall, movesAmount, quantitiesIn } from "../roles/quantities.ts";
 import { isCounted, isRecord } from "../roles/roles.ts";
+import type { ClientView } from "./operation.ts";
 
 type Changes = readonly StateChange[];
 

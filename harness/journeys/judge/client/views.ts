@@ -1,7 +1,11 @@
 /** Splits a trial into its operations, and collects for each what its client heard and what really happened. */
+import type { ReadResponse, ResultField } from "../../../model/run/route-facts.ts";
 import { byNearness } from "../../../model/run/trace-ids.ts";
+import type { Finding } from "../finding.ts";
 import { cleanOf } from "../right-ends.ts";
 import { isDisturbed } from "../signs.ts";
+import type { Comparison } from "../violation.ts";
+import type { ClientView } from "./operation.ts";
 import { misleadingResponseIn } from "./operation.ts";
 import { workAfterRefusal } from "./refused-work.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
-import { type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
+import { isNumeric, type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { senseOfTable } from "../../../model/run/usual-names.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import { isListedIn } from "../differences.ts";
@@ -62,6 +62,12 @@ export function isRecord(group: RouteGroup, write: StateDifference): boolean {
  * A retry counter must be listed by its column, and not only by its table.
  */
 export function isCounted({ rules }: RouteGroup, write: StateDifference): boolean {
+  const { place, cells } = write.change;
+  // A counter often begins as a new row, so a listed number makes its row count too.
+  const hasListedNumber = Object.keys(cells).some(
+    (column) => isNumeric(cells[column]) && rules.count.includes(`${place}.${column}`),
+  );
+  if (write.column === undefined && hasListedNumber) return true;
   return isListedIn(
     rules.count.filter((name) => !isBookkeeping(write.column ?? "") || name !== write.change.place),
     write,

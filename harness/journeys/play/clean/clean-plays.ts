@@ -137,6 +137,11 @@ export class CleanPlays implements PlaySetting {
     return request;
   }
 
+  cleanMsOf(member: string): number {
+    const { tookMs = 0, isHanging = false } = this.lastControl ?? {};
+    return Math.max(this.requestOf(member).tookMs, isHanging ? 0 : tookMs);
+  }
+
   writes(place: string): boolean {
     return this.trials.some(({ end }) => !end.agedMs && end.changes.some((one) => one.place === place));
   }

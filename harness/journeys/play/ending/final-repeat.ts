@@ -4,9 +4,12 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
-import { TOO_MANY_REQUESTS } from "../play.ts";
+import type { CleanPlays } from "../clean/clean-plays.ts";
+import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { AGES_MS, isDisturbed, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
 

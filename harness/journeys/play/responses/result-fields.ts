@@ -5,8 +5,11 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
+import type { ResultField } from "../../../model/run/route-facts.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import { byNearness, isVolatileField, traceFieldsOf } from "../../../model/run/trace-ids.ts";
+import type { Outcome } from "../../../model/target/operation.ts";
+import type { ChangedRow, Checkpoint } from "../state/checkpoint.ts";
 import { tablesIn } from "../state/checkpoint.ts";
 import { idColumnsOf, LONG_ID_CHARACTERS } from "../state/references.ts";
 import { WHOLE_TIME } from "../state/stored-times.ts";

@@ -1,4 +1,6 @@
 /** Reads what a response tells a client beyond success or refusal. The judge sees no bodies, so it needs these facts. */
+import type { ReadResponse, RefusalSignal } from "../../../model/run/route-facts.ts";
+import type { Contract } from "../../../model/target/contract.ts";
 import {
   ADMITS_FAILURE,
   ALREADY_DONE,
@@ -6,6 +8,7 @@ import {
   MAY_BE_DONE,
   SAYS_NO,
 } from "../../../model/target/english-words.ts";
+import type { Responded } from "../../../model/target/operation.ts";
 import { withoutIds } from "../../../model/target/operation.ts";
 import { hashed } from "../../../model/target/personal-data.ts";
 import { namesTheKey, retrySignalOf, USUAL_CONFLICTS } from "../../../model/target/retry-signal.ts";

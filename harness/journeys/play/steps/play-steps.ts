@@ -14,10 +14,14 @@ import { outlastJob, retryAfterDecline } from "../follow-up/final-failures.ts";
 import type { Action, Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { RivalProgress } from "./rival-progress.ts";
 import { givesUpOnCall } from "./slow-provider.ts";
 
-/** The bounds for pausing a request at a breakpoint. A longer pause could trigger a timeout in the service. */
-const HOLD_MS = { least: 250, most: 1_300 };
+/**
+ * The bounds for pausing a request at a breakpoint. A longer pause could trigger a timeout in the service, so
+ * only a competitor that is still at work gets more.
+ */
+const HOLD_MS = { least: 250, most: 1_300, atWork: 4_000 };
 /** The delay before a kill, in which a response that is already on its way can reach the client. */
 const BEFORE_KILL_MS = 30;
 /** The extra time that background work gets to reach a breakpoint on a busy machine. */
@@ -278,24 +282,19 @@ class Rival {
       // Avoid an unhandled rejection. The caller awaits `ended` later, and gets the error there.
       this.ended.catch(() => undefined);
     }
-    const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
+    const tookMs = member === undefined ? 0 : play.setting.cleanMsOf(member);
+    const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs);
+    let endsAt = Infinity;
     const isAtGoal = ({ at }: ObservedStep): boolean => at.statement?.name === goal?.statement?.name;
     const isOver = async (): Promise<boolean> => {
       if (this.hasWaited) return true;
       if (goal !== undefined && target.gate.observed.slice(length).some(isAtGoal)) return true;
       if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
-      // Long inactivity also counts as blocked,
-      // because some stores do not report lock waits, and a lock may be in memory.
-      return play.wasBlocked || (!isDone && target.gate.silentMs > HOLD_MS.least + tookMs);
+      if (isDone) endsAt = Math.min(endsAt, performance.now() + HOLD_MS.most);
+      return play.wasBlocked || (isDone ? performance.now() > endsAt : progress.hasStopped());
     };
-    await until(
-      isOver,
-      Math.max(
-        member === undefined || play.end.isInJob || quietMs > QUIET_MS ? HOLD_MS.most : 2 * HOLD_MS.least,
-        4 * tookMs,
-      ),
-    );
+    await until(isOver, HOLD_MS.atWork + 4 * tookMs);
     play.hasRivalEnded = isDone;
     if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
   }

@@ -2,6 +2,7 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import { faultTrial } from "../../plans/route-plans.ts";
+import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { callsOf } from "./failure-trials.ts";
 
 /** The longest wait for the service's timeout. These bounds lie just above the common timeouts of 5 s and 30 s. */

@@ -1,7 +1,11 @@
 /** Tracks which kinds of trials have run on which route. All parallel environments of a recorded test share one agenda. */
+
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
+import type { SituationId } from "../../../model/run/scorecard.ts";
 import { Findings } from "../../play/findings.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
+import type { ListedPhase } from "../phases.ts";
+import { Costs } from "./costs.ts";
 
 export class Agenda {
   /** The titles of the finished phases, by route name. */
@@ -12,6 +16,10 @@ export class Agenda {
    * Only one environment tests a route at a time, because a phase may depend on earlier ones.
    */
   readonly busy = new Set<string>();
+  readonly #told = new Map<string, Set<SituationId | ListedPhase>>();
+  /** Whether the most telling trials go first. A run of one route, or of chosen trials, gains nothing by that. */
+  putsTellingFirst = false;
+  readonly costs = new Costs();
 
   readonly keyChecks: KeyChecks;
   /** The selection made by `--only` or `--except`. If it is undefined, all kinds of trials run. */
@@ -19,10 +27,7 @@ export class Agenda {
 
   /** Whether every route of the first recording has had its baseline runs. */
   isSurveyed = false;
-  /** Whether the slow routes, which were postponed, may now finish their first retry and duplicate trials. */
-  isCatchingUp = false;
-  /** The index in `TIERS` of the group of phases that the first environment is running. */
-  tier = 0;
+
   /** The routes whose recorded request still does not work after a service restart and a new recording. */
   readonly unrecoverable = new Set<string>();
 
@@ -35,11 +40,18 @@ export class Agenda {
   }
 
   isPending(route: string): boolean {
-    return this.tier > 0 || this.isCatchingUp || !this.slow.has(route);
+    return this.isSurveyed || !this.slow.has(route);
   }
 
   get doneCount(): number {
     return [...this.#done.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  /** The cells of a route that have had their most telling trials, and the phases that had none to offer. */
+  toldOn(route: string): Set<SituationId | ListedPhase> {
+    const told = this.#told.get(route) ?? new Set();
+    this.#told.set(route, told);
+    return told;
   }
 
   doneOn(route: string): Set<string> {

@@ -3,30 +3,36 @@
  * the test itself, and takes work from a shared agenda. The first environment does whatever is left, so the copies
  * affect only the speed.
  */
+
 import { availableParallelism } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../core/fail.ts";
-import { until } from "../../../environment/until.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../../runner/trace/trial-traces.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
-import { phasesUpTo, TIERS } from "../phases.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import type { ListedPhase } from "../phases.ts";
+import { BEFORE_KILLS, PHASES } from "../phases.ts";
 import { orBareRecord } from "./bare-record.ts";
+import { cellCountOf } from "./cell-count.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { furtherRecordOf } from "./route-record.ts";
+import type { SpareCapacity } from "./spare-capacity.ts";
 
 /** Limits the parallel environments, including the first, because each needs the memory of a whole service. */
-const ENVIRONMENTS_MAX = 3;
-/**
- * One environment is added for every this many routes,
- * whose trials take about as long as starting it and recording the test.
- */
-const ROUTES_PER_ENVIRONMENT = 5;
+const ENVIRONMENTS_MAX = { all: 8, ofEachCore: 3 };
+/** With this many routes, a second environment pays off, so it starts before any trial has been timed. */
+const MANY_ROUTES = 5;
+/** The idle cores that a second environment needs, and that each further one needs. */
+const IDLE_CORES_MIN = { second: 0.4, further: 0.9 };
+/** The cores are judged over this time, which is longer than a single wait for late writes. */
+const WINDOW_MS = 4_000;
 /** The CPU time for each spare core that starting more environments may use. More would slow down the running trials. */
 const START_CPU_MS_MAX = 40_000;
-const LOOK_EVERY_MS = 20;
+const LOOK_EVERY_MS = 100;
 
 export class FurtherEnvironments {
   readonly #first: JourneyRun;
@@ -38,22 +44,49 @@ export class FurtherEnvironments {
   readonly #all = new AbortController();
   readonly #records = new Map<JourneyRun, () => readonly RouteGroup[]>();
 
-  constructor(first: JourneyRun, isQuick: boolean) {
+  readonly #capacity: SpareCapacity;
+  readonly #beganAt = performance.now();
+  /** How many additional environments have taken each route. */
+  readonly #takers = new Map<string, number>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(first: JourneyRun, isQuick: boolean, capacity: SpareCapacity) {
+    this.#capacity = capacity;
     this.#first = first;
     this.#isQuick = isQuick;
     const { cpuMs, urls } = first.tools.stage.running;
     this.#startCpuMs = Math.max(1, (cpuMs?.() ?? 0) * urls.length);
   }
 
-  /** Starts as many additional environments as this number of routes justifies. */
+  /** Starts the environments that the target file asks for, or a second one for many routes. */
   growFor(routes: number): void {
+    const isUseful = routes >= MANY_ROUTES && this.#isAffordable && this.#capacity.idleCores() >= IDLE_CORES_MIN.second;
+    this.#growTo(this.#first.file.environments ?? (isUseful ? 2 : 1));
+  }
+
+  /** Call this after the recording. From then on, it adds an environment whenever cores are idle and enough work is left. */
+  keepGrowing(routes: number): void {
+    this.growFor(routes);
+    if (this.#first.file.environments !== undefined || !this.#isAffordable) return;
+    const startMs = performance.now() - this.#beganAt + this.#startCpuMs + WINDOW_MS;
+    const most = Math.min(routes, ENVIRONMENTS_MAX.all, ENVIRONMENTS_MAX.ofEachCore * availableParallelism());
+    this.#timer = setInterval(() => {
+      const { leftMs = 0 } = cellCountOf(this.#first);
+      const paysOff = leftMs > (2 + this.#starting.size) * startMs;
+      if (this.#capacity.idleCores() >= IDLE_CORES_MIN.further && paysOff)
+        this.#growTo(Math.min(most, this.#runs.length + 2));
+    }, WINDOW_MS).unref();
+  }
+
+  get #isAffordable(): boolean {
+    return this.#startCpuMs <= (availableParallelism() - 1) * START_CPU_MS_MAX;
+  }
+
+  #growTo(count: number): void {
     const { file, tools, target } = this.#first;
     // Stay with one environment if the copies would share a port, a folder, or a store.
     if (file.port !== undefined || !tools.stage.running.folder?.copy || target.unrestored.length > 0) return;
-    const spareCores = availableParallelism() - 1;
-    const affordable = Math.min(spareCores, Math.floor((spareCores * START_CPU_MS_MAX) / this.#startCpuMs));
-    const useful = Math.min(1 + Math.floor(routes / ROUTES_PER_ENVIRONMENT), 1 + affordable, ENVIRONMENTS_MAX);
-    while (this.#runs.length + 1 < (file.environments ?? useful)) {
+    while (this.#runs.length + 1 < count) {
       const start = new AbortController();
       this.#starting.add(start);
       const signal = AbortSignal.any([tools.stage.signal, start.signal, this.#all.signal]);
@@ -79,6 +112,7 @@ export class FurtherEnvironments {
    * If all work is done (`isDone`), only those still starting are aborted, and the rest end by themselves.
    */
   async end(isDone: boolean): Promise<void> {
+    clearInterval(this.#timer);
     for (const one of isDone ? this.#starting : [this.#all]) one.abort();
     await Promise.all(this.#runs);
   }
@@ -90,7 +124,9 @@ export class FurtherEnvironments {
     await target.observeIdle();
     traces.endIdleTime();
     const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
-    const routes = await journey.follow(first, this.#isQuick);
+    const take = await journey.follow(first);
+    const routes: JourneyRoute[] = [];
+    first.agenda.costs.environments += 1;
     onReady();
     const records = () =>
       routes.flatMap((one) =>
@@ -100,12 +136,50 @@ export class FurtherEnvironments {
       );
     this.#records.set(journey, records);
     const runner = new PhaseRunner(first, routes, this.#isQuick);
-    for (const tier of TIERS.keys()) {
-      // An additional environment may run one tier of phases ahead,
-      // so that it is not idle during work that only the first one can do.
-      await until(() => first.agenda.tier >= tier - 1 || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
+    const tried = new Set<JourneyRoute>();
+    const [early = [], all = []] = [BEFORE_KILLS, PHASES].map((some) =>
+      some.filter((one) => !one.needsFirstEnvironment),
+    );
+    for (let isOver = false; !isOver; ) {
       tools.stage.signal.throwIfAborted();
-      await runner.run(phasesUpTo(tier).filter((one) => !one.needsFirstEnvironment));
+      await runner.run(early, { onlyTelling: true, leavesBusy: true });
+      let next = this.#routeToTake(tried, early, true);
+      if (next === undefined) await runner.run(early, { leavesBusy: true });
+      next ??= this.#routeToTake(tried, early, false);
+      const route = next && (await take(next));
+      if (route) routes.push(route);
+      if (next === undefined) await sleep(LOOK_EVERY_MS);
+      isOver = next === undefined && first.agenda.isSurveyed && runner.tasks(early).length === 0;
     }
+    await runner.run(all);
+  }
+
+  /**
+   * Chooses a route that has had its clean plays and its repeat in the first environment, and has work left.
+   * Taking it costs its baselines again, so a route that no other environment has taken goes first.
+   */
+  #routeToTake(
+    tried: Set<JourneyRoute>,
+    phases: readonly ListedPhase[],
+    onlyTelling: boolean,
+  ): JourneyRoute | undefined {
+    const { routes, agenda } = this.#first;
+    const takersOf = ({ run }: JourneyRoute): number => this.#takers.get(run.name) ?? 0;
+    const ready = [...routes.values()].filter(
+      (one) => !tried.has(one) && agenda.doneOn(one.run.name).size > 0 && !one.run.plays.restoring.restarts,
+    );
+    const open = new Set(
+      new PhaseRunner(this.#first, ready, this.#isQuick).tasks(phases, onlyTelling).map(({ route }) => route),
+    );
+    // The first environment works from the start of this order, so begin at its end.
+    const route = [...open]
+      .reverse()
+      .filter((one) => takersOf(one) === 0 || (!onlyTelling && !agenda.busy.has(one.run.name)))
+      .sort((one, other) => takersOf(one) - takersOf(other))
+      .find(({ run }) => !(this.#isQuick && run.writesOnlyRecords));
+    if (route === undefined) return undefined;
+    tried.add(route);
+    this.#takers.set(route.run.name, takersOf(route) + 1);
+    return route;
   }
 }

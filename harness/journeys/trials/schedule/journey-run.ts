@@ -152,33 +152,34 @@ export class JourneyRun {
     return true;
   }
 
-  /** Records the test in an additional environment, and returns the routes that behave there as they do in `first`. */
-  async follow(first: JourneyRun, isQuick: boolean): Promise<readonly JourneyRoute[]> {
+  /**
+   * Records the test in an additional environment. Returns a function that plays the baselines of one route of `first`,
+   * and resolves to that route if it behaves here as it does there.
+   */
+  async follow(first: JourneyRun): Promise<(theirs: JourneyRoute) => Promise<JourneyRoute | undefined>> {
     const { signal } = this.tools.stage;
     this.#pauses = first.#pauses;
     const all = await this.#recordRequests();
-    const untilFirst = (isReady: () => boolean) => until(() => isReady() || signal.aborted, Infinity, LOOK_EVERY_MS);
-    await untilFirst(() => first.#survey !== undefined);
+    await until(() => first.#survey !== undefined || signal.aborted, Infinity, LOOK_EVERY_MS);
     // Share the list of noisy tables only after recording.
     // Otherwise this environment's startup writes could get a table ignored everywhere.
     this.target.noise = first.target.noise;
     this.#roles = first.#roles;
-    const isWanted: Choice = ({ name, shape }) => {
-      const { request, run } = first.routes.get(name) ?? {};
-      const isTestedThere = request?.shape === shape && run !== undefined && !run.facts.notTested;
-      return isTestedThere && !(isQuick && run.writesOnlyRecords);
-    };
-    for (const stretch of new Survey(stretchesOf(this.target, all)).stretches) {
-      await untilFirst(() => stretch.every(({ name }) => !first.#survey?.isOpen(name)));
-      await this.#routesAmong(all, isWanted, stretch);
-    }
-    await untilFirst(() => first.agenda.isSurveyed);
-    return [...this.routes.values()].filter(({ run: { name, facts } }) => {
-      const theirs = first.routes.get(name)?.run.facts;
-      const isSame = !facts.notTested && facts.repeat?.effect === theirs?.repeat?.effect && !theirs?.notTested;
+    const stretches = stretchesOf(this.target, all);
+    return async ({ request, run: { facts: theirs } }) => {
+      const isWanted: Choice = ({ name, shape }) => name === request.name && shape === request.shape;
+      const [route] = await this.#routesAmong(all, isWanted, stretches.find((one) => one.some(isWanted)) ?? []);
+      if (
+        !route ||
+        route.run.facts.notTested ||
+        theirs.notTested ||
+        route.run.facts.repeat?.effect !== theirs.repeat?.effect
+      )
+        return undefined;
       // Copy the route's facts from the first environment, because the judge will evaluate these trials against them.
-      return isSame && Object.assign(facts, theirs);
-    });
+      Object.assign(route.run.facts, theirs);
+      return route;
+    };
   }
 
   async #recordRequests(): Promise<readonly JourneyRequest[]> {

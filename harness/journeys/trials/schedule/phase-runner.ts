@@ -7,11 +7,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ControlLost } from "../../play/clean/control.ts";
 import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { LEFT_BY_QUICK } from "../common-gaps.ts";
-import type { JourneyRoute } from "../journey-route.ts";
+import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { awaitLateWrites, traceLateWrites } from "../late-writes.ts";
 import { jobOf } from "../own-trials.ts";
-import { isPhaseChosen, type ListedPhase } from "../phases.ts";
+import { isPhaseChosen, type ListedPhase, PHASES, TELLING } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
+import { hasStake } from "./route-order.ts";
 
 const LOOK_EVERY_MS = 20;
 /** A route that spends longer than this in one phase is postponed, so that the other routes go first. */
@@ -25,9 +26,26 @@ interface Shared {
   readonly routes: ReadonlyMap<string, JourneyRoute>;
 }
 
+/** How many of its most telling trials a cell gets, before the other cells have had theirs. */
+const TELLING_TRIALS = 2;
+
+/** One phase on one route, or only its most telling trials. */
+interface Task {
+  readonly phase: ListedPhase;
+  readonly route: JourneyRoute;
+  readonly isTelling: boolean;
+}
+
+interface RunOptions {
+  /** Of a phase with telling trials, play only those. */
+  readonly onlyTelling?: boolean;
+  /** Return when other environments have taken all of the remaining work. */
+  readonly leavesBusy?: boolean;
+}
+
 export class PhaseRunner {
   readonly #agenda: Agenda;
-  readonly #all: readonly JourneyRoute[];
+  readonly #shared: Shared;
   readonly #routes: readonly JourneyRoute[];
   readonly #isQuick: boolean;
   #restarts: "none" | "harmless" | "end-sessions" = "none";
@@ -37,7 +55,7 @@ export class PhaseRunner {
 
   constructor(shared: Shared, routes: readonly JourneyRoute[], isQuick: boolean) {
     this.#agenda = shared.agenda;
-    this.#all = [...shared.routes.values()];
+    this.#shared = shared;
     this.#routes = routes;
     this.#isQuick = isQuick;
   }
@@ -46,29 +64,57 @@ export class PhaseRunner {
    * Runs the phases on all routes.
    * Resolves when each route has finished them, or its recorded request has stopped working.
    */
-  async run(phases: readonly ListedPhase[]): Promise<void> {
+  async run(
+    phases: readonly ListedPhase[],
+    { onlyTelling = false, leavesBusy = false }: RunOptions = {},
+  ): Promise<void> {
     const { busy, slow } = this.#agenda;
     let restarted: JourneyRoute | undefined;
     for (;;) {
-      const mustAwait = phases.every((phase) => !phase.awaitsLateWrites || this.#lacking(phase).length === 0);
-      if (mustAwait) await this.#awaitLateWrites();
-      const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
-      if (open.length === 0 && !this.#agenda.reopen()) return;
+      const open = this.tasks(phases, onlyTelling);
       const free = open.filter(({ route }) => !busy.has(route.run.name));
       // Stay on the route for which the service was just restarted.
       // Another route would change the in-memory state and force a new restart.
       const next =
-        free.find(({ route }) => route === restarted) ?? free.find(({ route }) => !slow.has(route.run.name)) ?? free[0];
-      if (next === undefined) await sleep(LOOK_EVERY_MS);
-      else {
-        const { phase, route } = next;
+        free.find(({ route }) => route === restarted) ??
+        free.find(({ route, isTelling }) => isTelling || !slow.has(route.run.name)) ??
+        free[0];
+      if (this.#unawaited && !next?.phase.awaitsLateWrites) await this.#awaitLateWrites();
+      else if (next === undefined) {
+        if (leavesBusy || (open.length === 0 && !this.#agenda.reopen())) return;
+        await sleep(LOOK_EVERY_MS);
+      } else {
+        const { route } = next;
         const { name, plays } = route.run;
         const { restartCount } = plays;
         busy.add(name);
-        await this.#take(phase, route).finally(() => busy.delete(name));
+        await this.#take(next).finally(() => busy.delete(name));
         if (plays.restartCount > restartCount && !plays.restoring.restarts) restarted = route;
       }
     }
+  }
+
+  /** Lists the remaining work in its order: the most telling trials of each cell, and then the whole phases. */
+  tasks(phases: readonly ListedPhase[], onlyTelling = false): readonly Task[] {
+    const { putsTellingFirst, choice } = this.#agenda;
+    const tasksOf = (some: readonly ListedPhase[], isTelling: boolean): readonly Task[] =>
+      some.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route, isTelling })));
+    if (!putsTellingFirst) return tasksOf(phases, false);
+    const telling = tasksOf(
+      TELLING.filter((one) => phases.includes(one) && isPhaseChosen(one, choice)),
+      true,
+    )
+      .filter(
+        ({ phase, route }) => ![phase, phase.situation].some((one) => this.#agenda.toldOn(route.run.name).has(one)),
+      )
+      .filter(({ route }) => hasStake(route.request));
+    // A plain repeat that fails explains the failures of most other trials, so it always goes first.
+    const [repeats, rest] = [phases.filter((one) => one === PHASES[0]), phases.filter((one) => one !== PHASES[0])];
+    return [...tasksOf(repeats, false), ...telling, ...(onlyTelling ? [] : tasksOf(rest, false))];
+  }
+
+  get #all(): readonly JourneyRoute[] {
+    return [...this.#shared.routes.values()];
   }
 
   async #awaitLateWrites(): Promise<void> {
@@ -93,21 +139,44 @@ export class PhaseRunner {
     );
   }
 
-  async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+  async #take(task: Task): Promise<void> {
+    const { phase, route } = task;
     const { run } = route;
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     const { choice } = this.#agenda;
     if (!isPhaseChosen(phase, choice))
       run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
     else if (!this.#gets(phase, route)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
-    else {
-      run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
-      const play = () => (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
-      if (!(await run.turn.take(this.#turnMsOf(phase, route), play))) return void this.#agenda.slow.add(run.name);
-      if (phase.awaitsLateWrites) this.#unawaited = route;
-      await this.#traceLateWrites(route);
-    }
+    else if (!(await this.#playSlice(task))) return;
     if (!run.facts.notTested) this.#agenda.doneOn(run.name).add(phase.title);
+  }
+
+  /** Plays a task until it is done or its turn is over. Returns whether the route has finished the phase. */
+  async #playSlice({ phase, route, isTelling }: Task): Promise<boolean> {
+    const [{ run, request }, { title, telling }] = [route, phase];
+    const { trialWatch, state } = run.plays.tools.stage;
+    const { slow, costs } = this.#agenda;
+    trialWatch?.tell(`${title}: ${run.name}`, title);
+    const before = { at: performance.now(), plays: state.trialPlans.size, trials: run.trials.length };
+    const part = isTelling && telling !== true ? telling : undefined;
+    const slice = isTelling
+      ? { title, trials: TELLING_TRIALS, isPart: part !== undefined }
+      : { title, ms: this.#turnMsOf(phase, route) };
+    let isDone = true;
+    const play: Phase = async (...given) => {
+      isDone = await run.turn.take(slice, () => (part ?? phase.play)(...given));
+    };
+    await (phase.restarts ? this.#playWithRestarts({ ...phase, play }, route) : this.#play({ ...phase, play }, route));
+    costs.note(phase, request.onceBy !== undefined, {
+      ms: performance.now() - before.at,
+      plays: state.trialPlans.size - before.plays,
+      isDone,
+    });
+    if (isTelling) this.#agenda.toldOn(run.name).add(run.trials.length > before.trials ? phase.situation : phase);
+    else if (!isDone) slow.add(run.name);
+    if (phase.awaitsLateWrites) this.#unawaited = route;
+    await this.#traceLateWrites(route);
+    return isDone;
   }
 
   /**

@@ -36,7 +36,7 @@ export class Recheck {
       ({ route }) => wanted.includes(route),
       () => undefined,
     );
-    journey.agenda.isCatchingUp = true;
+
     for (const name of checkedRoutes.flatMap((route) => this.#requestsTo(route)))
       await this.#on(name, async (route) => {
         for (const withFaults of [false, true]) await route.keyChecks.play(route, { withFaults });

@@ -28,6 +28,11 @@ export function mostUrgentFirst<Item>(
   return items.toSorted((one, other) => placeOf(one) - placeOf(other));
 }
 
+/** Whether the request has a key, an amount, or a call. */
+export function hasStake(request: JourneyRequest): boolean {
+  return urgencyOf(request, []) > 0;
+}
+
 function urgencyOf(request: JourneyRequest, all: Stretch): number {
   const { onceBy, changes, route, inSuite } = request;
   if (!onceBy && SIGN_IN.test(route)) return -2;

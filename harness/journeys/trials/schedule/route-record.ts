@@ -15,6 +15,7 @@ import type { JourneyRoute } from "../journey-route.ts";
 import type { ListedPhase } from "../phases.ts";
 import { gapInWords, PHASES } from "../phases.ts";
 import { withScripts } from "../trial-scripts.ts";
+import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
 /** Builds a route's record with its trials and coverage gaps. `isWhole` is false if the command runs only selected trials. */
@@ -60,7 +61,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...(key && { key }),
       ...(unreached && { unreached }),
       ...(unreached && journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),
-      ...(lack !== undefined && { isUnfinished: true }),
+      ...(lack !== undefined && { isUnfinished: true, leftMs: leftMsOf(journey.agenda, route) }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
     trials: withScripts(route, group.trials),
@@ -102,7 +103,8 @@ function unplayedGaps(
     if (problem) return { situation, kind: "undecided", reason: problem };
     if (!isWhole) return { situation, kind: "partial", reason: "this command plays only some trials" };
     const hasBegun = PHASES.some((one) => one.situation === situation && isDone(one));
-    const hasEarned = hasBegun && run.trials.some(({ end }) => end.situation === situation);
+    const hasEarned =
+      agenda.toldOn(run.name).has(situation) || (hasBegun && run.trials.some(({ end }) => end.situation === situation));
     return hasEarned && index < length - 1
       ? { situation, kind: "partial", reason: "the run ended before its further trials" }
       : { situation, kind: "undecided", reason: "the run ended before these trials" };

@@ -1,27 +1,26 @@
 /**
- * Runs the groups of phases ("tiers") in order.
- * If a recorded request stops working, the service is restarted or the test is recorded again before the next tier.
+ * Runs the trials of a journey in two rounds: all but the kills, and then the kills. In each round, the routes that need
+ * a restart or a new recording go last, because the other routes would have to wait for them.
  */
 
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { OPENING, phasesUpTo, TIERS } from "../phases.ts";
+import { BEFORE_KILLS, OPENING, PHASES } from "../phases.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { recoveredByRestarts } from "./restart-recovery.ts";
 import { mostUrgentFirst } from "./route-order.ts";
 
 /**
- * Limits how often the test is recorded again within one tier of phases.
+ * Limits how often the test is recorded again within one round.
  * The attempts stop earlier if they bring no progress.
  */
-const RECORDINGS_MAX = 5;
+const RECORDINGS_MAX = 15;
 
 export class Tiers {
   readonly #journey: JourneyRun;
   readonly #isQuick: boolean;
-  /** The routes for which the test was most recently recorded again. */
-  #renewed: readonly JourneyRoute[] = [];
+  #phases = BEFORE_KILLS;
 
   constructor(journey: JourneyRun, isQuick: boolean) {
     this.#journey = journey;
@@ -30,29 +29,18 @@ export class Tiers {
 
   /** Runs the first retry and duplicate trials on those of the routes that have not had them. */
   open(routes: readonly JourneyRoute[]): Promise<void> {
-    return this.#play(routes, OPENING);
+    const { agenda, listed } = this.#journey;
+    agenda.putsTellingFirst = listed.length > 1 && !agenda.choice?.only;
+    return this.#play(routes, OPENING, true);
   }
 
   async playAll(): Promise<void> {
-    const { agenda, routes } = this.#journey;
-    agenda.isCatchingUp = true;
-    await this.open(this.#byUrgency.filter(({ run }) => run.findings.failureCount === 0));
-    agenda.isCatchingUp = false;
-    for (const tier of TIERS.keys()) {
-      agenda.tier = tier;
-      const isLast = tier === TIERS.length - 1;
-      const renewed = this.#renewed.filter((one) => routes.get(one.run.name) === one);
-      // Test re-recorded routes first, before their tokens expire again.
-      // The last tier is an exception, because its kills may end every route's session.
-      if (!isLast) for (const route of renewed) await this.#play([route]);
-      const all = [...new Set([...renewed, ...this.#byUrgency])];
-      // A slow route that has already failed runs last, after the routes that have no verdict yet.
-      const decided = all.filter(({ run }) => !isLast && agenda.slow.has(run.name) && run.findings.failureCount > 0);
-      const open = all.filter((one) => !decided.includes(one));
-      await this.#play(open.filter(({ run }) => !run.plays.restoring.restarts));
-      await this.#play(open.filter(({ run }) => run.plays.restoring.restarts));
-      await this.#play(decided);
-      if (tier === 0) await this.#restartFor(all);
+    for (const phases of [BEFORE_KILLS, PHASES]) {
+      this.#phases = phases;
+      const all = this.#byUrgency;
+      await this.#play(all.filter(({ run }) => !run.plays.restoring.restarts));
+      await this.#play(all.filter(({ run }) => run.plays.restoring.restarts));
+      if (phases === BEFORE_KILLS) await this.#restartFor(all);
       await this.#renew();
     }
   }
@@ -63,12 +51,12 @@ export class Tiers {
     return mostUrgentFirst(routes, ({ request }) => [request], requests);
   }
 
-  #play(routes: readonly JourneyRoute[], phases = phasesUpTo(this.#journey.agenda.tier)): Promise<void> {
+  #play(routes: readonly JourneyRoute[], phases = this.#phases, onlyTelling = false): Promise<void> {
     const journey = this.#journey;
     journey.compareRepeats();
     for (const { run } of routes)
       if (run.plays.restoring.restarts && run.plays.hasSlowRestarts) journey.agenda.slow.add(run.name);
-    return new PhaseRunner(journey, routes, this.#isQuick).run(phases);
+    return new PhaseRunner(journey, routes, this.#isQuick).run(phases, { onlyTelling, leavesBusy: onlyTelling });
   }
 
   /**
@@ -96,21 +84,21 @@ export class Tiers {
       if (neverClean().some((name) => !journey.routes.get(name)?.isRefused)) journey.slowDown();
       tools.stage.trialWatch?.tell(`recording ${journey.name} again, for ${open.join(", ")}`);
       target.isLastResort = true;
-      this.#renewed = await journey
+      const renewed = await journey
         .record(({ name }) => open.includes(name))
         .catch((error: unknown) => (error instanceof TestFailure ? [] : Promise.reject(error)));
-      await this.#play(this.#renewed);
-      await this.#restartFor(this.#renewed);
+      await this.#play(renewed);
+      await this.#restartFor(renewed);
       const mayHelp = agenda.doneCount > doneBefore || (neverClean().length > 0 && journey.slowDown());
       if (!mayHelp) break;
     }
     for (const name of this.#open) agenda.unrecoverable.add(name);
   }
 
-  /** The names of the routes that have not finished the phases up to the current tier. */
+  /** The names of the routes that have not finished the phases of the current round. */
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
-    const lacksTrials = (name: string) => phasesUpTo(agenda.tier).some(({ title }) => !agenda.doneOn(name).has(title));
+    const lacksTrials = (name: string) => this.#phases.some(({ title }) => !agenda.doneOn(name).has(title));
     const needsTrials = (name: string) =>
       agenda.isPending(name) && lacksTrials(name) && !agenda.unrecoverable.has(name);
     return [...routes].flatMap(([name, { run }]) => (run.facts.answer !== "untested" && needsTrials(name) ? name : []));

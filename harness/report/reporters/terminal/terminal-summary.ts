@@ -65,7 +65,7 @@ export function obstacleLines(report: Report): readonly string[] {
   const { ending, scenarios } = report;
   if (scenarios.some(({ id, skipKind }) => id.endsWith("journey") && skipKind === "no-time"))
     return [
-      "--budget ended the run before each route had all its trials. Give it more time, or use --route or --shard",
+      `--budget ended the run before each route had all its trials. ${budgetAdvice(report)}, or use --route or --shard`,
     ];
   if (ending !== "done" || scenarios.some(({ skipKind }) => skipKind === "bail")) return [];
   return obstaclesBesideScorecard(report).map((one) => `inconclusive: ${one}`);
@@ -158,4 +158,12 @@ function checkFigures(report: Report, result: Verdict): string {
     besideKnown.join(", "),
   ];
   return `${isAllKnown ? ofKnown.filter(Boolean).join("; ") : counts}${open.join("")}${known}`;
+}
+
+/** Suggests a budget from the estimates of the unfinished routes, with half as much again as a margin. */
+function budgetAdvice({ routes = [], durationMs }: Report): string {
+  const leftMs = routes.reduce((sum, one) => sum + (one.leftMs ?? 0), 0);
+  return leftMs === 0
+    ? "Give it more time"
+    : `Give it about --budget ${Math.ceil((durationMs + 1.5 * leftMs) / 60_000)}m`;
 }

@@ -1,0 +1,36 @@
+/** Measures how long the phases take, and estimates the time that the rest of a run needs. */
+import type { ListedPhase } from "../phases.ts";
+
+/** The plays of a phase that states none. Most such phases apply only to a request that promises "once". */
+const USUAL_PLAYS = { once: 2.5, other: 0.3 };
+
+export class Costs {
+  /** How many environments share the work. */
+  environments = 1;
+  readonly #phases = new Map<string, { ms: number; count: number }>();
+  readonly #all = { ms: 0, plays: 0 };
+
+  /** Records one slice of a phase. `isDone`: the route has finished the phase with it. */
+  note(
+    phase: ListedPhase,
+    isOnce: boolean,
+    { ms, plays, isDone }: { ms: number; plays: number; isDone: boolean },
+  ): void {
+    const id = `${isOnce} ${phase.title}`;
+    const sum = this.#phases.get(id) ?? { ms: 0, count: 0 };
+    if (isDone) this.#phases.set(id, { ms: sum.ms + ms, count: sum.count + 1 });
+    this.#all.ms += ms;
+    this.#all.plays += plays;
+  }
+
+  /** The time that one route still needs for these phases. 0 before the first trial. */
+  msOf(phases: readonly ListedPhase[], isOnce: boolean): number {
+    const playMs = this.#all.ms / Math.max(1, this.#all.plays);
+    const each = phases.map(({ title, plays = USUAL_PLAYS[isOnce ? "once" : "other"] }) => {
+      // The guess counts as one measurement, so that one slow route does not stand for all.
+      const { ms, count } = this.#phases.get(`${isOnce} ${title}`) ?? { ms: 0, count: 0 };
+      return (ms + plays * playMs) / (count + 1);
+    });
+    return each.reduce((sum, ms) => sum + ms, 0) / this.environments;
+  }
+}
