@@ -39,11 +39,13 @@ export function markdownReport(given: Report): string {
   const causes = toldCauses(report);
   const known = causes.filter(({ isKnown, isAdvice }) => isKnown && !isAdvice);
   const others = causes.filter((one) => !known.includes(one)).flatMap(causeSection);
-  const rest = [...details(report), ...others, ...limits(report)];
+  const shown = resultOf(report) === "pass" ? passSummary(report) : undefined;
+  const card = scorecardMarkdown(report, scorecardOf(report));
+  const unlessShown = (block: readonly string[]) => (block.every((line) => shown?.includes(line)) ? [] : block);
+  const tables = [card, keysMarkdown(report), summary(report)].flatMap(unlessShown);
+  const rest = [...details(report, tables), ...others, ...limits(report)];
   const lines = [
-    ...(resultOf(report) === "pass"
-      ? [...passSummary(report), ...folded("All results", rest)]
-      : [...head(report), ...rest]),
+    ...(shown ? [...shown, ...folded("All results", rest)] : [...head(report), ...rest]),
     ...folded(`${MARKS.known} ${counted(known.length, "known failure")}`, known.flatMap(causeSection)),
   ];
   return `${lines.join("\n")}\n`;
@@ -88,14 +90,12 @@ function passSummary(report: Report): readonly string[] {
   return [...above, ...(table.length <= room ? table : []), ...below];
 }
 
-function details(report: Report): readonly string[] {
+function details(report: Report, tables: readonly string[]): readonly string[] {
   return [
     `${!hasContract(report) ? "" : `Contract ${contractText(report)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...contractFit(report),
-    ...scorecardMarkdown(report, scorecardOf(report)),
-    ...keysMarkdown(report),
-    ...summary(report),
+    ...tables,
     ...proofMarkdown(proofOfRun(report)),
     `**${cell(sentence(watchedText(report)))}.**`,
     "",
