@@ -22,8 +22,13 @@ const NOT_PACKED = `.*
 !/harness/load/report/*.d.ts
 /harness/report/@(advice|reporters)/**/*.d.ts
 `;
-/** The files whose types a user can import. */
-const EXPORTED = ["../harness/api/index.ts", "../harness/api/vitest.ts", ...["reference", "zoo", "claims", "stores"].map((name) => `../targets/${name}/**/*.ts`)];
+/** The exports of these files spell out their types. Their imports lead to nearly all of the code. */
+const API = ["index", "vitest", "idemproof-error"].map((name) => `../harness/api/${name}.ts`);
+/** A user can import their types too, which the compiler has to infer. */
+const INFERRED = [
+  "../harness/api/public-types.ts",
+  ...["reference", "zoo", "claims", "stores"].map((name) => `../targets/${name}/**/*.ts`),
+];
 
 /** npm sets this while it builds a package that is installed from Git. */
 const isForUser = process.env["_PACOTE_NO_PREPARE_"] !== undefined;
@@ -40,11 +45,12 @@ const stamp = () => `${sources} ${digestOf(filesIn("dist"))}\n`;
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
   rmSync("dist", { recursive: true, force: true });
   if (isForUser) {
-// Types take most of the compiler's time, and only the declarations need them.
-compileShipped({ declaration: false, noResolve: true, types: [] });
-compileShipped({ emitDeclarationOnly: true }, EXPORTED);
-} else compile([]);
-writeFileSync(join("dist", ".npmignore"), NOT_PACKED);
+    // Types take most of the compiler's time, and only the declarations need them.
+    compileShipped({ declaration: false, noResolve: true, types: [] });
+    compileShipped({ emitDeclarationOnly: true, noResolve: true, types: [] }, API);
+    compileShipped({ emitDeclarationOnly: true }, INFERRED);
+  } else compile([]);
+  writeFileSync(join("dist", ".npmignore"), NOT_PACKED);
   for (const path of python) cpSync(path, join("dist", path));
   chmodSync("dist/harness/cli/main.js", 0o755);
   writeFileSync(STAMP, stamp());
@@ -52,20 +58,20 @@ writeFileSync(join("dist", ".npmignore"), NOT_PACKED);
 
 /** @type {(options: object, include?: readonly string[]) => void} */
 function compileShipped(options, include) {
-const path = join("dist", "tsconfig.json");
-const compilerOptions = { noCheck: true, sourceMap: false, ...options };
-const exclude = ["../harness/dev", "../**/*.test.*"];
-mkdirSync("dist", { recursive: true });
-writeFileSync(path, JSON.stringify({ extends: "../tsconfig.json", compilerOptions, include, exclude }));
-compile(["--project", path]);
-rmSync(path);
+  const path = join("dist", "tsconfig.json");
+  const compilerOptions = { noCheck: true, sourceMap: false, ...options };
+  const exclude = ["../harness/dev", "../**/*.test.*"];
+  mkdirSync("dist", { recursive: true });
+  writeFileSync(path, JSON.stringify({ extends: "../tsconfig.json", compilerOptions, include, exclude }));
+  compile(["--project", path]);
+  rmSync(path);
 }
 
 /** @param {readonly string[]} args */
 function compile(args) {
-const { status, error } = spawnSync("tsc", args, { stdio: "inherit" });
-if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
-if (status !== 0) process.exit(1);
+  const { status, error } = spawnSync("tsc", args, { stdio: "inherit" });
+  if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
+  if (status !== 0) process.exit(1);
 }
 
 /** @type {(folder: string) => string[]} */
