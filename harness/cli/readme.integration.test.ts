@@ -85,6 +85,7 @@ describe("the commands of the README and the manual", () => {
     const line = `${DEMO} -s -- --report-dir ${join(directory, "demo")}`;
     const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", line], {});
     expect([code, missingLines(shown, stdout)], `${stdout}\n${stderr}`).toEqual([1, []]);
+    expect(stdout).not.toContain("Toxiproxy");
     expect(await readdir(join(directory, "demo", "logs"))).not.toContainEqual(expect.stringContaining("toxiproxy"));
   });
 

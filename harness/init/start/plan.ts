@@ -14,6 +14,8 @@ import type { Service } from "./service.ts";
 
 /** Such as `${redis}`, which holds no secret. */
 const ONLY_PLACEHOLDERS = /^(\$\{[\w.-]+(:\w+)?\})+$/;
+/** A PEM key, also in Base64, would fill the screen. */
+const PEM = /^(-----BEGIN|LS0tLS1CRUdJT)/;
 
 /** The user's own values and files are left out, because they may hold secrets. */
 export function planText(
@@ -29,7 +31,11 @@ export function planText(
   ];
   const env = Object.entries(mapIn(given.place, ["start", "env"])).map(([name, value]) => [
     name,
-    own.includes(name) && !ONLY_PLACEHOLDERS.test(String(value)) ? "(your value)" : value,
+    own.includes(name) && !ONLY_PLACEHOLDERS.test(String(value))
+      ? "(your value)"
+      : PEM.test(String(value))
+        ? "(a key for tests)"
+        : value,
   ]);
   const dependencies = Object.entries(mapIn(given.place, ["dependencies"])).filter(
     ([, one]) => !("forward" in mapIn(one, [])),
