@@ -3,6 +3,7 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { barrierOf } from "../harness/plan/bursts.ts";
+import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
 
 /** The target executes every operation of such a burst, so there are fewer of these bursts. */
 const ROUNDS_PER_BURST = 10;
@@ -30,11 +31,16 @@ const scenario: Scenario = {
       })),
     });
     const withoutBody = endpoints.find(({ hasBody }) => !hasBody);
+    const further = furtherEndpoints(context, endpoints[0], withoutBody ?? endpoints[0]).map(({ name }) =>
+      many(1, name, few, { endpoint: name }),
+    );
     return times(Math.ceil(rounds / ROUNDS_PER_BURST), (round) => [
       many(round, "own-body", largest, {}),
       ...(context.repeatsReference ? [many(round, "same-body", few, { reference: `same-body-r${round}` })] : []),
       ...(withoutBody ? [many(round, "no-body", few, { endpoint: withoutBody.name })] : []),
-    ]).flat();
+    ])
+      .flat()
+      .concat(further);
   },
 };
 

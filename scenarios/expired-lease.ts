@@ -7,6 +7,7 @@ import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { LAST_STATEMENTS_MS } from "../harness/model/run/tolerances.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
+import { furtherSlowGroups } from "../harness/plan/further-endpoints.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
@@ -41,24 +42,30 @@ const scenario: Scenario = {
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
-    const leaseMs = assumedLeaseMs(context.contract);
     const pauses = Math.max(1, Math.floor(context.samples / 2));
+    const size = keysAtOnce(context, KEYS_PER_PAUSE);
+    const keysOf = (operation: string) =>
+      numbered(size, { operation, endpoint: endpoint.name, caller: context.callers[0] });
+    const groups = [
+      ...times(pauses, (pause) => ({ attempts: keysOf(`p${pause}-held`), slowMs: endpoint.slowMs })),
+      ...furtherSlowGroups(context, endpoint, size),
+    ];
     return [
       ...warmUp(context, endpoint.name),
-      ...times(pauses, (pause) => {
-        const plain: AttemptPlan = { operation: `p${pause}`, endpoint: endpoint.name, caller: context.callers[0] };
-        return onePause(context, plain, endpoint.slowMs, leaseMs);
-      }).flat(),
+      ...groups.flatMap(({ attempts, slowMs }, index) =>
+        onePause(context, attempts, keysOf(`p${index + 1}-unrelated`), slowMs),
+      ),
     ];
   },
 };
 
-function onePause(context: PlanContext, plain: AttemptPlan, slowMs: number, leaseMs: number): readonly Step[] {
-  const held = numbered(keysAtOnce(context, KEYS_PER_PAUSE), { ...plain, operation: `${plain.operation}-held` });
-  const unrelated = numbered(keysAtOnce(context, KEYS_PER_PAUSE), {
-    ...plain,
-    operation: `${plain.operation}-unrelated`,
-  });
+function onePause(
+  context: PlanContext,
+  held: readonly AttemptPlan[],
+  unrelated: readonly AttemptPlan[],
+  slowMs: number,
+): readonly Step[] {
+  const leaseMs = assumedLeaseMs(context.contract);
   const elsewhere = onReplica(OTHER_REPLICA, held);
   const racers = elsewhere.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [

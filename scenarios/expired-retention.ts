@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
+import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { needed } from "../harness/plan/need.ts";
 import { retentionUpTo } from "../harness/plan/needs.ts";
@@ -26,10 +27,16 @@ const scenario: Scenario = {
     const { samples, endpoints, callers, contract, replicas } = context;
     const retentionMs = needed(contract.retentionMs);
     const charging = endpoints.find(({ isDownstream }) => isDownstream) ?? endpoints[0];
-    const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(samples * 2, { operation, endpoint: endpoints[0].name, caller: callers[0] }).map((attempt, index) =>
+    const many = (operation: string): readonly AttemptPlan[] => [
+      ...numbered(samples * 2, { operation, endpoint: endpoints[0].name, caller: callers[0] }).map((attempt, index) =>
         index % 2 === 1 ? { ...attempt, endpoint: charging.name } : attempt,
-      );
+      ),
+      ...furtherEndpoints(context, endpoints[0], charging).map(({ name }) => ({
+        operation: `${name}-${operation}`,
+        endpoint: name,
+        caller: callers[0],
+      })),
+    ];
     const retried = many("retried");
     // No contract says whether a replay extends retention, so these keys are not used again before it has expired.
     const untouched = many("untouched");

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
+import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
 import { needed } from "../harness/plan/need.ts";
 import { FAILURE } from "../harness/plan/needs.ts";
 
@@ -19,8 +20,9 @@ const scenario: Scenario = {
   plan(context) {
     const { samples, endpoints, callers } = context;
     const endpoint = needed(endpoints.find(({ canFail }) => canFail));
-    const attempts = times(samples, (sample) => {
-      const plain: AttemptPlan = { operation: `s${sample}`, endpoint: endpoint.name, caller: callers[0] };
+    const further = furtherEndpoints(context, endpoint).filter(({ canFail }) => canFail);
+    const attempts = [...times(samples, () => endpoint), ...further].map(({ name }, index) => {
+      const plain: AttemptPlan = { operation: `s${index + 1}`, endpoint: name, caller: callers[0] };
       const failing: AttemptPlan = { ...plain, condition: "fails" };
       return [failing, failing, plain, plain];
     });

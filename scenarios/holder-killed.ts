@@ -6,6 +6,7 @@
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
+import { furtherSlowGroups } from "../harness/plan/further-endpoints.ts";
 import { either, need } from "../harness/plan/need.ts";
 import { RESTART, SHORT_LEASE, SLOW } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
@@ -42,7 +43,19 @@ const scenario: Scenario = {
       const plain = { operation: `kill${kill}`, endpoint: endpoint.name, caller: context.callers[0] };
       return oneKill(numbered(keysAtOnce(context, KEYS_PER_KILL), plain), endpoint.slowMs);
     });
-    return [...warmUp(context, endpoint.name), ...kills.flat()];
+    const further = furtherSlowGroups(context, endpoint, keysAtOnce(context, KEYS_PER_KILL));
+    return [
+      ...warmUp(context, endpoint.name),
+      ...kills.flat(),
+      ...further.flatMap(({ attempts, slowMs }): readonly Step[] => [
+        // The restarted replica is cold, and must reach the handlers before the next kill.
+        {
+          do: "persist",
+          attempts: attempts.map((one) => ({ ...one, operation: `${one.endpoint}-warm-up`, replica: KILLED_REPLICA })),
+        },
+        ...oneKill(attempts, slowMs),
+      ]),
+    ];
   },
 };
 

@@ -3,6 +3,7 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { barrierOf } from "../harness/plan/bursts.ts";
+import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
 import { needed } from "../harness/plan/need.ts";
 import { TWO_CALLERS } from "../harness/plan/needs.ts";
@@ -15,26 +16,31 @@ const scenario: Scenario = {
     "and never gets the first caller's response",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
   yield: 18,
+  repeatsBodies: true,
   needs: [TWO_CALLERS],
 
   plan(context) {
     const { samples, endpoints, callers } = context;
     const [alice] = callers;
     const bob = needed(callers[1]);
-    const endpoint = endpoints[0].name;
-    const ofAlice = (operation: string): AttemptPlan => ({ operation, endpoint, caller: alice });
-    const ofBob = (operation: string, { operation: first }: AttemptPlan): AttemptPlan => ({
+    const ofBob = (operation: string, { operation: first, endpoint }: AttemptPlan): AttemptPlan => ({
       operation,
       key: keyOf(first),
       endpoint,
       caller: bob,
     });
-    /** Also with the same body: a target that ignores the caller would replay the first response. */
-    const twinOf = (operation: string, first: AttemptPlan): AttemptPlan => ({
-      ...ofBob(operation, first),
-      ...bodyOf(context, first.operation),
-    });
-    return times(samples, (sample): readonly Step[] => {
+    const tested = [
+      ...times(samples, () => ({ ...endpoints[0], repeatsReference: context.repeatsReference })),
+      ...furtherEndpoints(context, endpoints[0]),
+    ];
+    return tested.flatMap(({ name: endpoint, repeatsReference = false }, index): readonly Step[] => {
+      const sample = index + 1;
+      const ofAlice = (operation: string): AttemptPlan => ({ operation, endpoint, caller: alice });
+      /** Also with the same body: a target that ignores the caller would replay the first response. */
+      const twinOf = (operation: string, first: AttemptPlan): AttemptPlan => ({
+        ...ofBob(operation, first),
+        ...bodyOf({ repeatsReference }, first.operation),
+      });
       const first = ofAlice(`s${sample}`);
       const twin = twinOf(`s${sample}-twin`, first);
       const own = ofAlice(`s${sample}-own`);
@@ -51,7 +57,7 @@ const scenario: Scenario = {
         },
         { do: "send", attempts: rivals },
       ];
-    }).flat();
+    });
   },
 };
 

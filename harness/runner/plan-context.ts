@@ -39,6 +39,8 @@ export interface RunSize extends LoadLimits {
   readonly scenariosUntil?: number | undefined;
   /** False: the target was seen to refuse a marker that it already has, even with a new key. */
   readonly repeatsReference?: boolean;
+  /** The operations after the first one that were seen to accept a used marker. */
+  readonly repeaters?: readonly string[];
   /** A duplicate of a request in flight was not told to wait, whatever the contract says. */
   readonly holdsDuplicates?: boolean;
   /** The operations that were seen to write nothing to the database. */
@@ -72,6 +74,7 @@ export function planContextOf(
   const endpoints: readonly Endpoint[] = Object.entries(file.operations).map(([name, operation]) => ({
     ...withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
     ...(size.withoutWrites?.includes(name) && { writesNothing: true }),
+    ...(size.repeaters?.includes(name) && { repeatsReference: true }),
   }));
   return {
     random: randomOf(size.seed).fork(scenario.id),

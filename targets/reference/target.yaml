@@ -92,6 +92,8 @@ operations:
       payment: { request: { path: /payments, body: { amount: 1999, reference: "${operation}" } }, value: /id }
     request: { method: POST, path: "/payments/${payment}/capture" }
     success: [201]
+    slow: { headers: { lab-work-ms: "250" }, ms: 250 }
+    fails: { headers: { lab-fail: before-effect } }
 explore: { env: { WORK_MS: 0, CLEAN_UP_EVERY_MS: 3600000 } }
 load: { env: { RETENTION_MS: 600000 }, retentionMs: 600000 }
 contract: { extends: strict, retentionMs: 7000, leaseMs: 1000, levels: { no-blind-reexecution: must } }

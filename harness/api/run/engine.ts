@@ -25,12 +25,14 @@ import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { EmptiedAtStart } from "../../probes/tables/emptied-tables.ts";
 import { calibrate } from "../../runner/calibration/calibrate.ts";
+import { furtherRepeaters } from "../../runner/calibration/readiness.ts";
 import { endClients } from "../../runner/claims/last-retries.ts";
 import { type End, endingOf, watchLosses } from "../../runner/ending.ts";
 import { type Environments, openEnvironments, proxiesOf } from "../../runner/environments.ts";
 import { readGroundTruth } from "../../runner/last-reading.ts";
 import { watchMachine } from "../../runner/machine-watch.ts";
 import { runFactsOf } from "../../runner/run-facts.ts";
+import { sizeFor } from "../../runner/run-plan.ts";
 import { manyListeners, runAll, type Stages } from "../../runner/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
@@ -163,6 +165,8 @@ async function record(
   const { stages, statements, repeatsReference } = found;
   const [first] = stages;
   await check(first);
+  const repeatsBodies = !sizeFor(scenarios, given.size).takesTurns && scenarios.some((one) => one.repeatsBodies);
+  const repeaters = repeatsBodies ? await furtherRepeaters(first, found) : [];
   // What the first requests have left must not count for a scenario.
   await Promise.all(stages.map(({ state, signal }) => state.rules?.look(signal)));
   const options = fitRun(given, found.fit);
@@ -176,6 +180,7 @@ async function record(
     ...options.size,
     ...(statements && { holdsDuplicates: statements.holdsDuplicates }),
     repeatsReference,
+    repeaters,
     withoutWrites: found.withoutWrites,
     isRedisDatabase: found.isRedisDatabase,
   };

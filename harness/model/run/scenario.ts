@@ -54,6 +54,8 @@ export interface Scenario {
   readonly usesWork?: boolean;
   /** It sends only requests that fail by design, so it also gets the operations whose plain request does. */
   readonly sendsFailures?: boolean;
+  /** It sends one body twice to each operation, so the run first learns which operations accept that. */
+  readonly repeatsBodies?: boolean;
   /** The defects of the zoo and the generator that it adds to the scenarios before it, per ten seconds. Higher runs first. */
   readonly yield?: number;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
@@ -182,6 +184,8 @@ export interface Endpoint {
   readonly canFail: boolean;
   /** Its plain requests were seen to write nothing to the database, so no write of it can be refused. */
   readonly writesNothing?: boolean;
+  /** It was seen to accept a used marker. The context says this for the first endpoint. */
+  readonly repeatsReference?: boolean;
   /** Its requests are signed. */
   readonly isSigned: boolean;
   /** The target file names a request with a large response. */

@@ -65,16 +65,22 @@ function whyUntested(column: SituationId, report: Report, run: RunFacts | null):
   const unaffordable = all.filter(({ skipKind }) => skipKind === "no-objects");
   const [plainest] = [...unaffordable, ...all];
   if (plainest === undefined) return "the other scenarios → run without --only and --except";
-  if (!provesNothing(plainest))
-    return column === "payload"
-      ? "a used key with another payload → give this operation an `outcome`, or put it first"
-      : "its scenarios used another operation → put this one first in the target file";
+  if (!provesNothing(plainest)) return whyOthersOnly(column, report);
   if (plainest.skipKind === "not-promised") return "the contract promises nothing here → name another contract";
   const ranked = gapsAmong(skipped, report);
   const needsStart =
     unaffordable.length === 0 && ["errors", "crash", "lease"].includes(column) && ranked[0]?.rank === RANKS.blind;
   const gap = (needsStart ? undefined : gapsAmong([plainest], report)[0]) ?? ranked[0];
   return gap ? wordsFor(gap, report) : (plainest.reasons[0] ?? `${plainest.id} was skipped`);
+}
+
+/** The scenarios of the column ran, but not with this operation. */
+function whyOthersOnly(column: SituationId, { recipe }: Report): string {
+  if (column === "payload") return "a used key with another payload → give this operation an `outcome`";
+  if (recipe?.size.takesTurns) return "a quick run tries this with one operation → run without --quick";
+  if (column === "errors") return "no error was injected into this operation → give it `fails`";
+  if (column === "crash" || column === "lease") return "no request of this operation was held → give it `slow`";
+  return "its scenarios used another operation → name this one with --route";
 }
 
 function scenariosIn(column: SituationId, { scenarios }: Report): readonly Scenario[] {

@@ -44,6 +44,18 @@ export interface Found {
   readonly failing?: readonly string[];
 }
 
+/** The operations after the first one that accept a used marker under another key. Call it after the calibration. */
+export async function furtherRepeaters(stage: Stage, { failing = [] }: Found): Promise<readonly string[]> {
+  const { operations, callers } = stage.target.file;
+  const further = Object.keys(operations).filter((name, index) => index > 0 && !failing.includes(name));
+  if (stage.target.isRelated || further.length === 0 || Object.keys(callers).length < 2) return [];
+  const builder = new AttemptBuilder(stage, SCENARIO);
+  const accepts = await settleAll(
+    further.map((name) => repeatsReference(stage, builder, name, `${name}-marker-again`)),
+  );
+  return further.filter((_, index) => accepts[index]);
+}
+
 export async function checkPlainRequests(stage: Stage): Promise<Found> {
   const builder = new AttemptBuilder(stage, SCENARIO);
   const { operations, callers } = stage.target.file;
@@ -58,7 +70,7 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
   const working = endpoints.filter((_, index) => !looks[index]?.isFailing);
   await settleAll(working.map((endpoint) => checkFurtherOperations(stage, builder, endpoint)));
   const [found] = await settleAll([
-    repeatsReference(stage, builder),
+    repeatsReference(stage, builder, endpoints[0]),
     ...endpoints.map((endpoint) => checkSlowness(stage, builder, endpoint)),
   ]);
   const byEndpoint = <Value>(valueIn: (look: Look) => Value): Record<string, Value> =>
@@ -136,13 +148,18 @@ export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpo
 }
 
 /** Sends the first plain request again, under another key. */
-async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<boolean> {
+async function repeatsReference(
+  stage: Stage,
+  builder: AttemptBuilder,
+  endpoint: string | undefined,
+  name = "again",
+): Promise<boolean> {
   const { file } = stage.target;
-  const [[endpoint, operation] = []] = Object.entries(file.operations);
+  const operation = file.operations[endpoint ?? ""];
   const [caller] = Object.keys(file.callers);
   if (endpoint === undefined || operation === undefined || caller === undefined) return true;
   if (operation.setup !== undefined) return false;
-  const plan: AttemptPlan = { operation: "again", reference: `${endpoint}-${caller}`, endpoint, caller };
+  const plan: AttemptPlan = { operation: name, reference: `${endpoint}-${caller}`, endpoint, caller };
   const sent = await sendPatiently(stage, builder, plan);
   const { attempt, outcome } = sent;
   // A job that fails or hangs here may do so because its marker is already used.
