@@ -140,7 +140,13 @@ function check(
 function contractIn(file: DescribedTarget["file"]): Contract {
   const profile = contracts.find(({ id }) => id === (file.contract.extends ?? "strict"));
   if (profile === undefined) throw new Error(`there is no contract ${file.contract.extends}`);
-  return extendContract(forProcessor(profile, file), file.contract);
+  const contract = extendContract(forProcessor(profile, file), file.contract);
+  // A journey's volatile fields hold for the checks of the contract too.
+  const volatile = [
+    ...(contract.replay.volatile ?? []),
+    ...Object.values(file.journeys ?? {}).flatMap((one) => one.volatile ?? []),
+  ];
+  return volatile.length === 0 ? contract : { ...contract, replay: { ...contract.replay, volatile } };
 }
 
 /** A processor that ignores keys charges again at every call, so the target must ask before it calls again. */

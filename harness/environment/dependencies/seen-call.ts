@@ -29,6 +29,8 @@ export interface Arrival extends Route {
   readonly names: readonly string[];
   /** Journeys only: aborted when the service no longer waits for the response. */
   readonly left?: AbortSignal;
+  /** Journeys only: the path without its ids. It tells calls apart that share a route such as `POST /*`. */
+  readonly path?: string;
   /** The field with the id of the event that the call delivers, if the target file does not say how the receiver treats a repeat. */
   readonly eventIdField?: string | undefined;
 }

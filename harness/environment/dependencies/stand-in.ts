@@ -9,6 +9,7 @@ import {
   PROVIDER_RETRY_AFTER_S,
   routeLine,
 } from "../../model/run/outbound.ts";
+import { withoutIds } from "../../model/target/operation.ts";
 import { type DependencyFile, declaredKeyOf, type KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { KeyStore, type KeyUse } from "../processor/key-store.ts";
@@ -106,7 +107,7 @@ export class StandIn {
       marker: handler?.marker,
       ...(typeof caller === "string" ? { replica: null, worker: caller } : { replica: caller }),
       names: namesInCall(request, text),
-      ...(this.#executed && { left: request.left }),
+      ...(this.#executed && { left: request.left, path: withoutIds(path) }),
       ...(!this.file.preset &&
         !keyPlace &&
         !usualKey &&

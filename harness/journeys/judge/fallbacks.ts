@@ -5,7 +5,7 @@ import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { hasSuccess } from "./right-ends.ts";
-import { moneyIn } from "./roles/calls.ts";
+import { isPayment } from "./roles/calls.ts";
 import { amountOfCall, isOtherQuantity } from "./roles/quantities.ts";
 import { roleOf } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
@@ -24,12 +24,12 @@ export function fallbackIn({ group, trial, clean, differences }: Comparison): "o
   const calls = effects.filter(({ change }) => change.kind === "call");
   const amountsOf = (side: string) =>
     calls.flatMap((one) =>
-      one.side === side && moneyIn(group, one) === "moved" ? one.change.cells[amountOfCall(one.change) ?? ""] : [],
+      one.side === side && isPayment(group, one) ? one.change.cells[amountOfCall(one.change) ?? ""] : [],
     );
   // A second provider may take the place of the first, for the same amount.
   if (String(amountsOf("missing")) !== String(amountsOf("extra"))) return undefined;
   const isFailedPayment = clean.end.changes.some(
-    (change) => change.place === place && moneyIn(group, { change, side: "extra" }) === "moved",
+    (change) => change.place === place && isPayment(group, { change, side: "extra" }),
   );
   if (isFailedPayment && amountsOf("extra").length === 0) return undefined;
   const isHarmless = (one: StateDifference): boolean => {

@@ -16,6 +16,8 @@ export interface ObservedStep {
   readonly tables: readonly string[];
   /** Whether the step commits, or has an effect at an external service. */
   readonly isDurable: boolean;
+  /** For a call: its path without ids. */
+  readonly path?: string | undefined;
   /** The tables whose changes this step commits. */
   readonly commits?: readonly string[] | undefined;
   /** Whether the step locks rows in `tables`, and its transaction stays open. */

@@ -6,7 +6,7 @@ import type { StateChange, StateDifference } from "../../../model/run/state-chan
 import { differencesBetween, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn, varyingIn } from "../differences.ts";
 import { hasSuccess, writesOfRequest, writesOnce } from "../right-ends.ts";
-import { moneyIn } from "../roles/calls.ts";
+import { isPayment } from "../roles/calls.ts";
 import { amountOfCall, movesAmount, quantitiesIn } from "../roles/quantities.ts";
 import { isCounted, isRecord } from "../roles/roles.ts";
 import type { ClientView } from "./operation.ts";
@@ -29,7 +29,9 @@ export function workAfterRefusal(group: RouteGroup, trial: RouteTrial): ClientVi
         (other) => other.change.place === one.change.place && (one.column ?? other.column) === other.column,
       ),
   );
-  const payment = done.find((one) => isPayment(group, one));
+  const payment = differencesBetween(left, [], {}).find(
+    (one) => counts(one) && isPayment(group, one) && work.some(({ change }) => change.place === one.change.place),
+  );
   if (payment && !isUndone(group, left, payment.change)) return { words: `${payment.change.place} took effect` };
   const bookings = done.filter((one) => movedBy(group, one) !== undefined);
   const price = work.flatMap(({ change }) =>
@@ -54,10 +56,6 @@ export function isTrulyReversed(group: RouteGroup, trial: RouteTrial): boolean {
   const payments = writesOfRequest(group).filter((one) => isPayment(group, one));
   const isReversed = payments.length > 0 && payments.every(({ change }) => isUndone(group, changes, change));
   return isReversed && workAfterRefusal(group, trial) === undefined;
-}
-
-function isPayment(group: RouteGroup, write: StateDifference): boolean {
-  return write.change.kind === "call" && moneyIn(group, write) === "moved";
 }
 
 /** Whether each such payment has one call that undoes it: an unusual call to the same provider, with no other amount. */

@@ -54,6 +54,17 @@ export function moneyIn(group: RouteGroup, difference: StateDifference): "moved"
   return hasAmount && isPayment ? "moved" : hasAmount || isPayment ? "named" : undefined;
 }
 
+/** Whether a call is a payment. A route such as `POST /*` hides its path, so an amount without a recipient counts there. */
+export function isPayment(group: RouteGroup, difference: StateDifference): boolean {
+  const { change } = difference;
+  const isUnnamed =
+    /^\S+ \/?\*$/.test(routeAt(change.place).route) && !MESSAGE.test(change.place) && recipientOf(change) === "";
+  return (
+    change.kind === "call" &&
+    (moneyIn(group, difference) === "moved" || (isUnnamed && amountOfCall(change) !== undefined))
+  );
+}
+
 /** Whether a successful baseline makes the same call to the same recipient. */
 function isUsual({ trials }: RouteGroup, call: StateChange): boolean {
   return trials

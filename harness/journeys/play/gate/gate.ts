@@ -225,7 +225,12 @@ export class Gate implements Disposable {
     if (position === "before" || flight === undefined) return this.#beforeCall(call, faults);
     this.#polls.disturb();
     this.#noteStep(flight, place);
-    this.#observe(flight, { at: { kind: isEffect ? "call" : "lookup", place }, tables: [], isDurable: isEffect });
+    this.#observe(flight, {
+      at: { kind: isEffect ? "call" : "lookup", place },
+      tables: [],
+      isDurable: isEffect,
+      path: call.path,
+    });
     return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
   }
 
