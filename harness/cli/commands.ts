@@ -18,7 +18,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     usage: "[options] [source...]",
     description: "find your project, watch its service, and write a target file",
     load: async () => {
-      await skipWasmOptimiser();
+      await limitOptimisers();
       return withVerbose((await import("./init.ts")).initCommand());
     },
   },
@@ -28,7 +28,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     usage: "[options] [target]",
     description: "test an API with duplicates, retries, and faults",
     load: async () => {
-      await skipWasmOptimiser();
+      await limitOptimisers();
       return withVerbose((await import("./run.ts")).runCommand());
     },
   },
@@ -166,8 +166,11 @@ function withVerbose(command: Command): Command {
   });
 }
 
-/** A run parses each statement once. Optimising the SQL parser would cost half a second of CPU while the replicas start. */
-async function skipWasmOptimiser(): Promise<void> {
+/**
+ * A run parses each statement once. Optimising the SQL parser would cost half a second of CPU while the replicas start.
+ * Its JavaScript has no hot loop either, so inlining takes more CPU time than it saves.
+ */
+async function limitOptimisers(): Promise<void> {
   const { setFlagsFromString } = await import("node:v8");
-  setFlagsFromString("--no-wasm-dynamic-tiering --no-wasm-tier-up");
+  setFlagsFromString("--no-wasm-dynamic-tiering --no-wasm-tier-up --no-turbo-inlining");
 }

@@ -23,9 +23,9 @@ export class ByteQueue {
   take(count: number): Buffer | null {
     const first = this.peek(count);
     if (first === null) return null;
-    if (first.length === count) this.#chunks.shift();
-    else this.#chunks[0] = first.subarray(count);
     this.#length -= count;
+    if (first.length === count) return this.#chunks.shift() ?? null;
+    this.#chunks[0] = first.subarray(count);
     return first.subarray(0, count);
   }
 }

@@ -3,6 +3,7 @@
  * is not understood counts as touching everything.
  */
 
+import { onceForText } from "../core/once-for.ts";
 import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../core/quoted.ts";
 import { isPlainFunction, readsNoData } from "./sql-builtins.ts";
 import { type SqlNames, sqlNames } from "./sql-names.ts";
@@ -129,15 +130,15 @@ export function withoutTexts(sql: string): string {
  * Normalises a text, so that these are equal: `"public"."Keys"` and `public.keys`, 'a' and 'b', a space and a line
  * break.
  */
-export function plainText(sql: string): string {
-  return withoutTexts(sql)
+export const plainText = onceForText((sql): string =>
+  withoutTexts(sql)
     .toLowerCase()
     .replace(/\bs\d+_x\d+\b/g, "savepoint_name")
     .replace(/(?<![\w$.])-?\d+(?:\.\d+)?\b/g, "?")
     .replace(/\s+/g, " ")
     .replace(/\s*;\s*$/, "")
-    .trim();
-}
+    .trim(),
+);
 
 /** A commit or a rollback affects every statement that touches the same tables. */
 export function publishes(written: readonly string[], other: Statement): boolean {

@@ -7,6 +7,7 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { isPattern, withEachMatch } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
+import { onceForText } from "../../core/once-for.ts";
 import { withValue } from "../../core/payload-text.ts";
 
 const SALT = randomBytes(32);
@@ -51,9 +52,7 @@ function hashOf(value: unknown): unknown {
 }
 
 /** What stands for the text in this one place. */
-export function hashed(text: string): string {
-  return `[hash ${hexOf(text).slice(0, 12)}]`;
-}
+export const hashed = onceForText((text: string): string => `[hash ${hexOf(text).slice(0, 12)}]`);
 
 function hexOf(text: string): string {
   return createHmac("sha256", SALT).update(text).digest("hex");

@@ -1,4 +1,5 @@
 /** Which names of fields, parameters, headers, and cookies show that their value is a secret. */
+import { onceForText } from "../../core/once-for.ts";
 
 export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
 /** The name of a field, a header, or a cookie that holds a token against cross-site request forgery. */
@@ -32,26 +33,24 @@ const PLAIN_NUMBER =
 const SECRET_PARAMETER = /^(key|auth|sig|hmac)$|(token|signature)$/;
 const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
 
-export function isSecretField(name: string): boolean {
+export const isSecretField = onceForText((name: string): boolean => {
   const words = snakeCased(name);
   if (ABOUT_A_SECRET.test(words)) return false;
   return PASSWORD_FIELD.test(name) || CSRF_NAME.test(name) || SECRET_FIELDS.some((one) => one.test(words));
-}
+});
 
 /** A PIN, a one-time code, or a number on a card. */
-export function isCardField(name: string): boolean {
-  return OF_A_CARD.some((one) => one.test(snakeCased(name)));
-}
+export const isCardField = onceForText((name: string): boolean => OF_A_CARD.some((one) => one.test(snakeCased(name))));
 
 export function isSecretOrCardField(name: string): boolean {
   return isSecretField(name) || isCardField(name);
 }
 
 /** Such as `invite_token`. */
-export function isTokenField(name: string): boolean {
+export const isTokenField = onceForText((name: string): boolean => {
   const words = snakeCased(name.replace(/.*\//, ""));
   return /(token|secret)$/.test(words) && !DATA_TOKEN.test(words);
-}
+});
 
 /** An amount, a count, or an id. It stays readable even if it is equal to a PIN. */
 export function isPlainNumberName(name: string): boolean {
@@ -78,9 +77,9 @@ export function isSecretHeader(name: string): boolean {
 }
 
 /** `user_api_key` for `user[apiKey]`. */
-export function snakeCased(name: string): string {
-  return name
+export const snakeCased = onceForText((name: string): string =>
+  name
     .replaceAll(/(?<=[a-z])(?=[A-Z])|\W+/g, "_")
     .replace(/_$/, "")
-    .toLowerCase();
-}
+    .toLowerCase(),
+);

@@ -62,7 +62,8 @@ export class BodyReader {
 
   text(): string {
     const end = this.#bytes.indexOf(0, this.#at);
-    const text = readText(this.#bytes.subarray(this.#at, end < 0 ? this.#bytes.length : end));
+    // Most statements and portals have no name.
+    const text = end === this.#at ? "" : readText(this.#bytes.subarray(this.#at, end < 0 ? this.#bytes.length : end));
     this.#at = end < 0 ? this.#bytes.length : end + 1;
     return text;
   }

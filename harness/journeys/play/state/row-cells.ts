@@ -1,5 +1,6 @@
 /** Flattens a stored row into cells, including the values inside its JSON columns. */
 import { parseJson } from "../../../core/json.ts";
+import { onceForText } from "../../../core/once-for.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 
@@ -7,15 +8,20 @@ export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[
 
 /** Gives each value of a JSON column its own cell, even if the JSON is nested in a string. */
 export function cellsOf(row: Row): Row {
-  const cells = Object.entries(row).flatMap(([column, value]) => {
-    if (value === null || !/^[[{]/.test(value) || parseJson(value) === undefined) return [[column, value]];
-    const fields = bodyFields(value, "");
-    if (fields.has("")) return [[column, value]];
-    const inner = [...fields.keys()].map((pointer) => [
-      column + pointer.replace(RANDOM_ID, "*"),
-      fieldText(fields, pointer),
-    ]);
-    return Object.entries(cellsOf(Object.fromEntries(inner)));
-  });
+  const cells: (readonly [string, string | null])[] = [];
+  for (const [column, value] of Object.entries(row)) {
+    const inner = value !== null && /^[[{]/.test(value) ? cellsInJson(value) : null;
+    if (inner === null) cells.push([column, value]);
+    else for (const [pointer, text] of inner) cells.push([column + pointer, text]);
+  }
   return Object.fromEntries(cells);
 }
+
+/** The values by their pointers. Null: the text stays one cell. */
+const cellsInJson = onceForText((text): readonly (readonly [string, string | null])[] | null => {
+  if (parseJson(text) === undefined) return null;
+  const fields = bodyFields(text, "");
+  if (fields.has("")) return null;
+  const inner = [...fields.keys()].map((pointer) => [pointer.replace(RANDOM_ID, "*"), fieldText(fields, pointer)]);
+  return Object.entries(cellsOf(Object.fromEntries(inner)));
+});
