@@ -94,7 +94,9 @@ function identityRows(routes: NonNullable<Report["routes"]>, isBrief: boolean): 
   const facts = routes.flatMap(({ route, key, identity }) => {
     if (identity === undefined || (isBrief && key === undefined)) return [];
     const { parts, unknown, headerTwice } = identity;
-    const rest = isBrief || unknown.length === 0 ? "" : ` (not varied: ${fewNames(unknown)})`;
+    // Without this remark, a key would seem to be shared among users.
+    const open = unknown.filter((part) => !isBrief || part === "user");
+    const rest = open.length === 0 ? "" : ` (not varied: ${fewNames(open)})`;
     return [
       ...(parts.length > 0 ? [{ route, situation: "the same operation if", result: fewNames(parts, 6) + rest }] : []),
       ...(headerTwice && (!isBrief || headerTwice === "runs again")

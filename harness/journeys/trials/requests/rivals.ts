@@ -6,6 +6,7 @@ import { withId } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
+import { makerOf } from "./further-objects.ts";
 import { forSameRow } from "./named-rows.ts";
 import { nudged } from "./other-values.ts";
 import { siblingsOf } from "./siblings.ts";
@@ -13,6 +14,8 @@ import { aimedAt, asOtherUsers, copyOf, withCredentialsOf, withNewKey } from "./
 
 /** Limits the ids of an event that get new values, because each one rewrites the body. */
 const IDS_MAX = 20;
+/** The number of a new key that neither a series of requests nor a counting client has used. */
+const UNUSED_KEY = 99;
 
 /** Returns further operations of the route itself: one with a new key or new ids, and one of another user. */
 export async function ownRivalsOf(route: JourneyRoute): Promise<readonly FixedRequest[]> {
@@ -38,16 +41,26 @@ export async function ownRivalsOf(route: JourneyRoute): Promise<readonly FixedRe
 
 /** Aims the requests of other routes at this route's rows. Those that change the same column come first. */
 export function aimedRivalsOf(
-  { request, all, recorded = all }: JourneyRoute,
+  route: JourneyRoute,
   isTested: (one: JourneyRequest) => boolean,
 ): readonly FixedRequest[] {
+  const { request, all, recorded = all } = route;
+  // A top-up cannot race with the payment of an order that did not exist yet. A second top-up can.
+  const maker = makerOf(route)?.request;
+  const tooEarly = maker ? all.slice(0, all.indexOf(maker)) : [];
+  const again = (other: JourneyRequest): FixedRequest | undefined => {
+    const canRunAgain = other.key !== undefined && !isSealed(other);
+    return canRunAgain && tooEarly.includes(other) && sharesColumn(request, other)
+      ? withNewKey(other, UNUSED_KEY)
+      : undefined;
+  };
   const others = [...new Set([...all, ...recorded])].filter(
     (one) => one.changes.length > 0 && one.route !== request.route && isTested(one),
   );
   const rivals = others
     .sort((one, other) => Number(sharesColumn(request, other)) - Number(sharesColumn(request, one)))
     .flatMap((other) => {
-      const rival = all.includes(other) ? aimedAt(request, other) : fromOtherTest(request, other);
+      const rival = all.includes(other) ? (aimedAt(request, other) ?? again(other)) : fromOtherTest(request, other);
       return rival ? { rival, shape: other.shape } : [];
     });
   return rivals.flatMap(({ rival, shape }, at) => (rivals.findIndex((one) => one.shape === shape) === at ? rival : []));
@@ -60,7 +73,7 @@ function fromOtherTest(one: JourneyRequest, other: JourneyRequest): FixedRequest
   const isOfUser = one.onceBy !== "event" && other.onceBy !== "event";
   const rival = copyOf(other, "for the same object", isOfUser ? withCredentialsOf(one, aimed) : aimed);
   // Two tests may use one constant as their key.
-  return other.key === one.key ? withNewKey({ ...other, ...rival }, 2) : rival;
+  return other.key === one.key ? withNewKey({ ...other, ...rival }, UNUSED_KEY) : rival;
 }
 
 function sharesColumn(one: JourneyRequest, other: JourneyRequest): boolean {
