@@ -88,7 +88,7 @@ function withFurtherSteps([lead, ...others]: readonly [Listed, ...Listed[]]): Li
   const steps = kinds.flatMap((one) => (one.repair && isFurtherStep(one.repair) ? one.repair.text : []));
   const routes = [
     ...grouped(
-      others.filter((one) => one.repair?.isWholeClaim && one.route.name !== lead.route.name),
+      others.filter((one) => one.route.name !== lead.route.name),
       ({ route }) => route.name,
     ),
   ];

@@ -8,7 +8,9 @@ import { REDACTED } from "../../model/target/secrets.ts";
 import { variableOf } from "../failures/curl.ts";
 
 /** A hidden value, after the name of its field if it has one. */
-const HIDDEN = /(?:(\w+)(=|": ?"))?\[redacted\]/g;
+const HIDDEN = /(?:\b(\w{1,64})(=|": ?"))?\[redacted\]/g;
+/** A larger body would make the script unreadable. */
+const BODY_CHARACTERS_MAX = 8 * 1024;
 /** A shorter key could occur in the request by chance. */
 const KEY_CHARACTERS_MIN = 6;
 
@@ -26,6 +28,8 @@ export function operationRequests(
     return { whyNot: "a script cannot repeat the setup of this request" };
   if (Object.keys(first.request.headers).some((name) => /signature|hmac/.test(name)))
     return { whyNot: "a script cannot sign this request" };
+  if (attempts.some(({ request }) => request.body.length > BODY_CHARACTERS_MAX))
+    return { whyNot: "this failure needs an upload" };
   const keys = [...new Set(attempts.flatMap(({ key }) => key ?? []))];
   if (keys.length > 1) return { whyNot: "this failure depends on the exact text of several keys" };
   const texts = [...new Set([...attempts.map(({ reference }) => reference), ...keys])];

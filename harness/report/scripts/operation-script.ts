@@ -1,5 +1,7 @@
 /** Makes the script for a failure of an operation, as at `--url`, from the requests that its history holds. */
+
 import { grouped } from "../../core/grouped.ts";
+import { onceFor } from "../../core/once-for.ts";
 import type { RecordedResponse } from "../../judge/evidence/responses/responses.ts";
 import { idsIn } from "../../judge/evidence/responses/result-ids.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -112,8 +114,8 @@ function checksOf(
   // A correct service accepts one request of a burst too, so a success there shows nothing.
   if (last && step >= 0 && OF_STATUS.includes(kind) && (steps[step]?.length === 1 || !successes.includes(last)))
     return { fields: [], wrong: { step, status: last.outcome.status }, checks: [wrongStatus] };
-  const ids = [...new Set(successes.flatMap((one) => [...idsIn(history, one).keys()]))];
-  const bodyOf = ({ outcome }: RecordedResponse) => responseFields(outcome.body.text);
+  const ids = [...new Set(successes.flatMap((one) => [...idsIn(one, history.contract).keys()]))];
+  const bodyOf = onceFor(({ outcome }: RecordedResponse) => responseFields(outcome.body.text));
   const varies = (field: string, some: readonly RecordedResponse[]): boolean =>
     new Set(some.flatMap((one) => bodyOf(one).get(field) ?? [])).size > 1;
   const byRequest = [...grouped(successes, ({ attempt }) => JSON.stringify(attempt.request)).values()];

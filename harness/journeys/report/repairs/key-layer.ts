@@ -56,9 +56,9 @@ export function claimSteps(seen: Seen): string {
   const hasCall = writesOnce(seen.group).some(({ kind }) => kind === "call");
   const hasProviderKey = seen.deeds.filter(isCall).some(({ step }) => step.key ?? step.undeclaredKey);
   return [
-    `Insert the key into ${table} as the first statement of ${transactionOf(seen)}, on the same connection.${hasIndex ? "" : " The key needs a unique index."}`,
+    `Insert the key into ${table} as the first statement of ${transactionOf(seen)}, on the same connection. A middleware must pass that transaction to its handler.${hasIndex ? "" : " The key needs a unique index."}`,
     "If the key exists, do no work: read its row, and send the stored response.",
-    "Store the response in that transaction too, and respond after the commit. On any error, roll back and respond with a 5xx: that frees the key.",
+    "Store the response in that transaction too, and respond after the commit. Roll back after an error or a refusal, which frees the key. Never go on after a failed statement.",
     ofKey.some((one) => !isSql(one)) &&
       "Redis cannot commit with SQL. Remove its lock, and keep it at most as a cache. Move its checks of the user and the payload to SQL.",
     hasCall &&
@@ -73,7 +73,7 @@ export function claimSteps(seen: Seen): string {
 export function stepsOfNewKey({ group: { name, facts } }: Seen): readonly string[] {
   if (facts.onceBy[name] === "event") return [];
   return [
-    "Put the user and the path into that index too. Store a hash of the payload, and respond with 422 if a used key comes with another one.",
+    "Put the user, if there is one, and the path into that index too. Store a hash of the payload with sorted fields, and respond with 422 if a used key comes with another one.",
   ];
 }
 

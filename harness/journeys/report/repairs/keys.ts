@@ -17,7 +17,11 @@ import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf }
 const SCOPES = {
   user: ["scope-by-caller", "make the user part of the key", "the id of the user or the tenant"],
   object: ["scope-by-resource", "make the user and the object part of the key", "the user and the whole path"],
-  route: ["scope-by-endpoint", "keep the keys of each route apart", "the user, the method, and the path"],
+  route: [
+    "scope-by-endpoint",
+    "keep the keys of each route apart",
+    "the method, the path, and the user if there is one",
+  ],
 } as const;
 
 export function partialKey({ violation: { kind }, trial, last }: Seen): Repair | undefined {
@@ -40,7 +44,7 @@ export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
       id: "compare-payloads",
       about: lookups.at(-1)?.step,
       title: "refuse a used key when the payload differs",
-      text: `Store a hash of the whole payload with the key, ${keyUse.field} included. Compare it wherever you replay a response, and respond with 422 if it differs.`,
+      text: `Store a hash of the whole payload with the key, ${keyUse.field} included. Sort the fields first, because a retry may reorder them. Compare the hash wherever you replay a response, and respond with 422 if it differs.`,
       facts: [`Alone, another ${keyUse.field} has another effect. With a used key, it gets a success and has none.`],
     };
   // A hashed idempotency key cannot be recognized in a statement's values,
