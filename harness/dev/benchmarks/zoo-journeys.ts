@@ -7,15 +7,18 @@ import { runAsJourney } from "../testing/zoo-journey-run.ts";
 
 const COMMANDS = ["run . --quick --bail", "run . --bail", "fuzz . --seed 1 --budget 90s"];
 
-const ids = process.argv.slice(2);
+// `--no-contract` leaves out the contract of each target, and `--quick` all commands but the first.
+const given = process.argv.slice(2);
+const ids = given.filter((one) => !one.startsWith("--"));
+const commands = given.includes("--quick") ? COMMANDS.slice(0, 1) : COMMANDS;
 const targets = (await zooTargets()).filter(
   ({ id, part }) => part === undefined && (ids.length === 0 || ids.includes(id)),
 );
 
 for (const target of targets) {
-  for (const command of COMMANDS) {
-    const ran = await runAsJourney(target, command);
-    if (ran?.code === 0 && command !== COMMANDS.at(-1)) continue;
+  for (const command of commands) {
+    const ran = await runAsJourney(target, command, !given.includes("--no-contract"));
+    if (ran?.code === 0 && command !== commands.at(-1)) continue;
     if (ran) process.stdout.write(`${[target.id, command, `exit ${ran.code}`, ran.failures.join("; ")].join("\t")}\n`);
     break;
   }

@@ -15,11 +15,15 @@ export interface JourneyRun extends Ran {
 }
 
 /** Undefined: the target has no key, or tests a group. */
-export async function runAsJourney(target: Shipped, command: string): Promise<JourneyRun | undefined> {
+export async function runAsJourney(
+  target: Shipped,
+  command: string,
+  hasContract = true,
+): Promise<JourneyRun | undefined> {
   const directory = resolve("reports", "latest", "zoo-journeys", target.id);
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { recursive: true });
-  if ((await writeJourneyOf(target.path, directory, isAboutCalls(target))) === undefined) return undefined;
+  if ((await writeJourneyOf(target.path, directory, isAboutCalls(target), hasContract)) === undefined) return undefined;
   const ran = await idemproof(command.split(" "), { directory });
   // A run that does not start has no report. Its exit code and its output say why.
   const report = await readReport(join(directory, "reports", "latest", "report.json")).catch(() => undefined);

@@ -12,7 +12,12 @@ const SOLD_OUT = 409;
 const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables", "limits"] as const;
 
 /** `needsCall`: it prefers an operation that calls the processor, or else one on an object. Resolves to the new target file. Undefined: it has no key, or tests a group. */
-export async function writeJourneyOf(path: string, folder: string, needsCall = false): Promise<string | undefined> {
+export async function writeJourneyOf(
+  path: string,
+  folder: string,
+  needsCall = false,
+  hasContract = true,
+): Promise<string | undefined> {
   const file = parse(await readFile(path, "utf8"), { merge: true }) as TargetFile;
   const all = Object.values(file.operations ?? {});
   const operation =
@@ -41,7 +46,7 @@ export async function writeJourneyOf(path: string, folder: string, needsCall = f
   });
   const start = file.start ?? { directory: "." };
   const target = {
-    ...Object.fromEntries(KEPT.map((key) => [key, file[key]])),
+    ...Object.fromEntries(KEPT.filter((key) => hasContract || key !== "contract").map((key) => [key, file[key]])),
     start: { ...start, directory: resolve(dirname(path), start.directory ?? ".") },
     ...(file.http2 && { http2: file.http2 }),
     journeys: { smoke: { file: "smoke.journey.yaml" } },
