@@ -252,10 +252,12 @@ export class Play {
     const volatile = [...(main.volatile ?? []), ...(isOwn ? results.traces : [])];
     const response = {
       ...readResponse({ ...recorded, varyingFields, idFields, volatile }, outcome, isFaulted),
-      ...signalsOf(outcome, recorded.response, tools.stage.target.contract),
+      ...signalsOf(outcome, recorded.response, tools.stage.target.contract, volatile),
       follows,
     };
-    if (isOwn && response.reading === "success" && response.status < 300) this.#unverified.set(response, outcome);
+    // A job's 202 and its final result may name different objects.
+    const hasUsualForm = response.status < 300 && (response.status === 202) === (recorded.response.status === 202);
+    if (isOwn && response.reading === "success" && hasUsualForm) this.#unverified.set(response, outcome);
     return response;
   }
 }

@@ -42,6 +42,8 @@ const OF_ACCESS = [401, 403, 419, 429];
 /** Another request may have removed the object. */
 const GONE = [404, 410];
 const ACCEPTED = 202;
+/** Matches an id that a later request may rightly replace: that of an item of a list, or one such as `last_entry_id`. */
+const MAY_MOVE = /\/\d+\/|\/(last|latest|current)[^/]*$/i;
 const SAME_RESULT = "the same result in each success";
 
 /** Returns the first way in which the responses mislead the client, or null. */
@@ -134,7 +136,7 @@ function otherResult({ attempts, usual: [first, repeat], results, hasKey, isAlon
   const replayed = results.map(({ field }) => field).filter((field) => field in (repeat?.ids ?? {}));
   const field = replayed.find((name, index) => {
     const values = all.map(({ ids }) => ids?.[name]);
-    const isMain = index === 0 && !/\/\d+\//.test(name);
+    const isMain = index === 0 && !MAY_MOVE.test(name);
     return isMain
       ? (hasKey || isAlone) && new Set(values).size > 1
       : isAlone && new Set(values.filter(Boolean)).size > 1;
@@ -159,7 +161,7 @@ function missingObject({ attempts, results, isAlone }: ClientView): Finding | nu
 
 function endlessWait({ attempts, isUnresolved, isDone, hasKey }: ClientView): Finding | null {
   const last = attempts.at(-1);
-  if (!isUnresolved || !isDone || !hasKey || !last?.after.some(isSuccess)) return null;
+  if (!isUnresolved || !isDone || !hasKey || !last?.after.some(isSuccess) || isSuccess(last)) return null;
   const actual = `the work is done, but each retry gets ${last.status}${last.signal === "wait" ? ' "in progress"' : ""}`;
   return finding("no-final-response", actual, "the first result, or a response that says that the work is done");
 }

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { set } from "../../../dev/testing/trial-sketch.ts";
 import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { Findings } from "../findings.ts";
-import { Noise } from "./noise.ts";
+import { Noise, shardedCountersIn } from "./noise.ts";
 
 const row = (place: string, kind: StateChange["kind"] = "insert"): StateChange => ({ place, kind, cells: {} });
 const extra = (...changes: StateChange[]) => differencesBetween(changes, [], {});
@@ -55,4 +56,12 @@ test("an expiring key that only one play writes is left out, unless the plays al
     [],
     [],
   ]);
+});
+
+test("equal sums in different rows are a sharded counter, and a transfer or a text is none", () => {
+  const at = (id: string, now: string) => ({ ...set("total", "10", now, "tills"), row: id });
+  expect(shardedCountersIn([at("1", "40")], [at("2", "40")])).toEqual(["tills"]);
+  expect(shardedCountersIn([at("1", "40")], [at("2", "70")])).toEqual([]);
+  expect(shardedCountersIn([at("1", "15"), at("2", "5")], [at("3", "15"), at("4", "5")])).toEqual([]);
+  expect(shardedCountersIn([at("1", "sold")], [at("2", "sold")])).toEqual([]);
 });

@@ -109,15 +109,19 @@ export class Noise {
 
 /** Finds the tables in which two identical runs add the same sum to different rows, as a sharded counter does. */
 export function shardedCountersIn(one: readonly StateChange[], other: readonly StateChange[]): readonly string[] {
-  const updated = new Set([...one, ...other].flatMap(({ kind, place }) => (kind === "update" ? place : [])));
-  return [...updated].filter((place) => {
+  const written = new Set([...one, ...other].flatMap(({ kind, place }) => (kind === "call" ? [] : place)));
+  return [...written].filter((place) => {
     const [ours = [], theirs = []] = [one, other].map((all) => all.filter((change) => change.place === place));
     const values = [...ours, ...theirs].flatMap(({ kind, cells }) => (kind === "update" ? Object.values(cells) : []));
     const isCounter = values.every((value) => isNumeric(value) || value === "<today>");
-    const hasOtherRows = ours.every(({ row }) => theirs.every((change) => change.row !== row));
+    const hasOtherRows =
+      values.length === 0
+        ? ours.length !== theirs.length
+        : ours.every(({ row }) => theirs.every((change) => change.row !== row));
+    if (!isCounter || !hasOtherRows) return false;
     const summed = { [place]: "row" } as const;
     // A sum of zero, such as that of a transfer, would hide a second execution.
     const hasSum = differencesBetween(ours, [], summed).length > 0;
-    return isCounter && hasOtherRows && hasSum && differencesBetween(ours, theirs, summed).length === 0;
+    return hasSum && differencesBetween(ours, theirs, summed).length === 0;
   });
 }

@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { isGenerated } from "../../../model/run/generated-plan.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -11,7 +12,7 @@ import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
-import { AGES_MS, isDisturbed, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
+import { AGES_MS, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
 
 /** Runs the baselines that show how the other routes of a plan treat a repeat. Call this before the play begins. */
 export async function prepareRepeats(plan: TrialPlan, plays: CleanPlays): Promise<void> {
@@ -80,7 +81,7 @@ function membersToRepeat({ end, hasAgedSuccess, trial }: Play, plays: CleanPlays
     .sort((one, other) => Number(isForeign(one)) - Number(isForeign(other)));
 }
 
-/** Retries a request. If nothing explains why it must wait, the client keeps retrying for all of its patience. */
+/** Retries a request. While the response is not definite, the client keeps retrying for all of its patience. */
 async function definiteResponse(play: Play, plays: CleanPlays, member: string): Promise<ReadResponse | undefined> {
   const { target, quietMs, tools } = plays;
   let response = await play.repeat(member);
@@ -99,12 +100,14 @@ async function definiteResponse(play: Play, plays: CleanPlays, member: string): 
 
 /** Whether the retry of a finished request with a key gets a conflict or an error, and not the route's "already done". */
 async function isUnresolved(play: Play, plays: CleanPlays, response: ReadResponse | undefined): Promise<boolean> {
-  if (response === undefined || isDisturbed(play) || play.end.hasExpired) return false;
+  // A generated sequence may have aged the key already, so that more time would expire it.
+  if (response === undefined || isGenerated(play.trial.plan)) return false;
   const { member, status, signal, reading } = response;
   const { onceBy, route, response: recorded } = plays.requestOf(member);
   const hasKey = route === plays.main.route && (onceBy === "header" || onceBy === "field");
   // After a 202, the work may rightly wait for an event that no trial sends.
-  if (!hasKey || reading === "success" || recorded.status === 202 || status === TOO_MANY_REQUESTS) return false;
+  const mayWait = recorded.status === 202 && status < 500;
+  if (!hasKey || reading === "success" || mayWait || status === TOO_MANY_REQUESTS) return false;
   const [, usual] = (await plays.of([plays.main.name, plays.main.name])).trial.end.responses;
   // If even the clean repeat must wait, the plain repeat decides that for all trials.
   if (signal === "wait") return usual?.signal !== "wait" || play.end.identity?.family === "repeat";

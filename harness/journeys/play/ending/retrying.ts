@@ -4,6 +4,7 @@
  */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { comesBackMsOf, type Ending, isDisturbed, isWrong, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
 import { settledReview } from "./settling.ts";
 
@@ -70,6 +71,9 @@ export class Retries {
     const { end, setting, trial } = play;
     const isRefused = trial.plan.kind === "fault" && end.responses.at(-1)?.signal === "final";
     if (!isRefused || end.afterRefusal || end.decline || !setting.main.onceBy) return;
+    // The refused request may have queued its work.
+    await setting.target.drain(setting.quietMs, true);
+    await setting.target.settle(setting.quietMs, POLL_MS_MAX);
     if ((await play.look()).length > 0 && end.isSecondPlay) {
       await settledReview(this.#ending, Math.max(REAL_WAIT_MS.afterFault, comesBackMsOf(play)));
       if (setting.target.polls.size > 0) await play.ageTo(Math.max(end.agedMs ?? 0, patienceMsOf(play)));

@@ -10,7 +10,7 @@ import type { OnceBy, Reading, ReadResponse } from "../../../model/run/route-fac
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { ResponseFields } from "../../../model/run/trace-ids.ts";
 import { isVolatileField } from "../../../model/run/trace-ids.ts";
-import { SAYS_NO } from "../../../model/target/english-words.ts";
+import { OF_AN_ATTEMPT, SAYS_NO } from "../../../model/target/english-words.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { Body } from "../../../model/target/operation.ts";
 import { type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
@@ -21,7 +21,7 @@ import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 
 export const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;
 /** Matches fields that describe an attempt or its process. A name alone never excuses the id of a new row. */
-export const ID_OF_A_TRY = /request|trace|correlation|span|instance|replica|worker/i;
+export const ID_OF_A_TRY = new RegExp(`${OF_AN_ATTEMPT.source}|request|trace|instance|replica|worker`, "i");
 const IDS_MAX = 8;
 /** The status to assume for an error that is reported inside a 200 response without a known code. */
 const PLAIN_REFUSAL = 400;

@@ -42,6 +42,7 @@ export class ResultFields {
   all: readonly ResultField[] = [];
   traces: readonly string[] = [];
   #candidates: readonly Candidate[] = [];
+  #generated: readonly string[] = [];
 
   /** The fields whose values each response keeps in the history, as hashes. */
   get watched(): readonly string[] {
@@ -61,6 +62,7 @@ export class ResultFields {
       const isStoredId = isGenerated && homes.some(({ isId }) => isId || isLong);
       return isStoredId || ID_FIELD.test(field) ? { field, isGenerated, isLong, homes } : [];
     });
+    this.#generated = [...ours.keys()].filter((field) => ours.get(field) !== theirs.get(field));
     this.#candidates = candidates.sort((one, other) => byNearness(one.field, other.field)).slice(0, FIELDS_MAX);
   }
 
@@ -73,7 +75,10 @@ export class ResultFields {
     }));
     const namesEffect = (_: string, name: string) =>
       candidates.some(({ field, homes }) => field === name && homes.length > 0);
-    this.traces = traceFieldsOf({ responses: outcomes.map(valuesOf), namesEffect });
+    // A flag such as `replayed` differs too, but it is the same in each first response.
+    this.traces = traceFieldsOf({ responses: outcomes.map(valuesOf), namesEffect }).filter((one) =>
+      this.#generated.includes(one),
+    );
     const results = candidates.flatMap(({ field, isGenerated, isLong, homes }): ResultField | [] => {
       const idIn = isGenerated && homes.find(({ isId }) => isId)?.place;
       if (idIn) return { field, idIn };

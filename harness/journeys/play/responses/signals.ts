@@ -1,5 +1,7 @@
 /** Reads what a response tells a client beyond success or refusal. The judge sees no bodies, so it needs these facts. */
+
 import type { ReadResponse, RefusalSignal } from "../../../model/run/route-facts.ts";
+import { isVolatileField } from "../../../model/run/trace-ids.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import {
   ADMITS_FAILURE,
@@ -16,17 +18,25 @@ import { ID_FIELD, valuesOf } from "./readings.ts";
 
 type Signals = Pick<ReadResponse, "signal" | "wording" | "isEmpty" | "showsFailure">;
 
-export function signalsOf(response: Responded, recorded: Responded, contract: Contract): Signals {
+const PAYMENT_REQUIRED = 402;
+
+/** `volatile` lists the fields that are no part of a result, such as trace ids. */
+export function signalsOf(
+  response: Responded,
+  recorded: Responded,
+  contract: Contract,
+  volatile: readonly string[],
+): Signals {
   const { status, headers, body } = response;
   if (status >= 500) return {};
-  const values = valuesOf(response);
+  const values = new Map([...valuesOf(response)].filter(([field]) => !isVolatileField(field, volatile)));
   const wording = hashed(
     [...values]
       .map(([field, value]) => `${field} ${withoutIds(value)}`)
       .sort()
       .join(),
   );
-  if (status >= 400) return { signal: refusalSignalOf(response, contract), wording };
+  if (status >= 400) return { signal: refusalSignalOf(response, recorded, contract), wording };
   const isEmpty = [...values.values()].every((value) => /^(null|\\n)*$/.test(value)) && body.digest === undefined;
   const isBareError = SAYS_NO.test(body.text) && ![...values.keys()].some((field) => ID_FIELD.test(field));
   return {
@@ -42,9 +52,13 @@ export function hasMoreFailureWords(response: Responded, recorded: Responded): b
   return countIn(response) > (recorded.status < 400 ? countIn(recorded) : 0);
 }
 
-function refusalSignalOf(response: Responded, contract: Contract): RefusalSignal {
+function refusalSignalOf(response: Responded, recorded: Responded, contract: Contract): RefusalSignal {
   const { status, body } = response;
-  if (IN_PROGRESS.test(body.text) && !MAY_BE_DONE.test(body.text)) return "wait";
+  // The refusal may show the object, whose own status may be "pending".
+  const asksToWait = IN_PROGRESS.test(body.text) && !IN_PROGRESS.test(recorded.body.text);
+  if (asksToWait && !MAY_BE_DONE.test(body.text)) return "wait";
   if (USUAL_CONFLICTS.includes(status) || retrySignalOf(contract, response) !== "final") return "conflict";
+  // A decline may echo the key, and is still about the payment.
+  if (status === PAYMENT_REQUIRED) return "final";
   return namesTheKey(response) || ALREADY_DONE.test(body.text) ? "key" : "final";
 }
