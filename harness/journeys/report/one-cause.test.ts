@@ -36,7 +36,7 @@ test("the failures of one middleware are one cause, whose repair names each tran
   expect(cause?.operations).toEqual(["POST /orders", "POST /refunds", "POST /cards"]);
   const text = cause?.lead.advice?.text;
   expect(text).toMatch(
-    /new transaction around `insert into orders.*roll back.*id of the user.*For POST \/refunds, use/,
+    /new transaction around `insert into orders.*Roll back.*id of the user.*For POST \/refunds, use/,
   );
   expect(text).not.toContain("needs a unique index");
 });
