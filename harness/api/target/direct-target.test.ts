@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { withKeyInBody } from "../../model/target/payload.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import { partsAt } from "./target-parts.ts";
+import { sourceArguments } from "./target-source.ts";
 
 const given = { url: ["http://127.0.0.1:1"], request: "POST /orders" };
 
@@ -37,4 +38,13 @@ test.each([
   [{ body: "amount=5", outcome: ["/amout"] }, /--outcome: found \/amout, expected a field of --body/],
 ])("mistake %# is named by its flag", async (options, message) => {
   await expect(chosenTarget(undefined, { ...given, ...options })).rejects.toThrow(message);
+});
+
+test("the command that repeats a run has the options of its connection", async () => {
+  const [{ source }] = await partsAt(undefined, { curl: "curl -skL 127.0.0.1:1/a --pass $HOME --retry 2 -d a=1" });
+  const words = source ? sourceArguments(source) : [];
+  const [again] = await partsAt(undefined, { ...given, curl: words[words.indexOf("--curl") + 1] ?? "" });
+  expect(again.source).toMatchObject({
+    connection: [{ name: "insecure" }, { name: "location" }, { name: "pass", value: "${env:HOME}" }],
+  });
 });

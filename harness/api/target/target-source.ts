@@ -6,6 +6,7 @@ import { isHonoured, withoutPassword } from "../../detect/curl/curl-access.ts";
 import type { DirectSource, Source } from "../../model/run/replay-settings.ts";
 import { REDACTED, redacted, secretsOf, withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { connectionWords } from "../../report/failures/curl.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import type { DirectOptions } from "./direct-options.ts";
 import { directTarget } from "./direct-target.ts";
@@ -70,10 +71,7 @@ export function sourceArguments(source: Source): readonly string[] {
 
 /** Only a curl command can hold these options. The other flags replace its request. */
 function connectionCommand({ connection, urls: [url = "…"] }: DirectSource): string | undefined {
-  const words = connection?.flatMap(({ name, value }) =>
-    /insecure|location/.test(name) ? `--${name}` : [`--${name}`, value.replace(REDACTED, "…")],
-  );
-  return words && ["curl", url, ...words].map(shellWord).join(" ");
+  return connection && ["curl", shellWord(url), ...connectionWords(connection)].join(" ");
 }
 
 export function headerArguments({ headers }: DirectSource): readonly string[] {

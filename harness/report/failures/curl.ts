@@ -3,9 +3,12 @@
  * secrets from environment variables.
  */
 
+import { shellWord } from "../../core/shell-word.ts";
 import type { RunFacts } from "../../model/run/event.ts";
+import type { DirectSource } from "../../model/run/replay-settings.ts";
 import { isCommand } from "../../model/target/command.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
+import { REDACTED } from "../../model/target/secrets.ts";
 import type { ShownAttempt } from "./shown-attempt.ts";
 
 export function curlOf({ request, caller, replica }: ShownAttempt, run: RunFacts): string {
@@ -18,8 +21,19 @@ export function curlOf({ request, caller, replica }: ShownAttempt, run: RunFacts
   );
   const body = request.body === "" ? [] : [`--data-raw ${quoted(request.body)}`];
   // curl takes brackets and braces for a list of URLs.
-  const options = /[[{]/.test(base + request.path) ? "-ig" : "-i";
+  const output = /[[{]/.test(base + request.path) ? "-ig" : "-i";
+  const source = run.recipe?.source;
+  const options = [output, ...(source?.kind === "direct" ? connectionWords(source.connection) : [])].join(" ");
   return [`curl ${options} -X ${request.method} ${quoted(base + request.path)}`, ...headers, ...body].join(" ");
+}
+
+/** The options of `--curl` for TLS and proxies, quoted for a shell. `…` stands for a password. */
+export function connectionWords(connection: DirectSource["connection"] = []): readonly string[] {
+  return connection.map(({ name, value }) => {
+    const flag = shellWord(`--${name}`);
+    const word = shellWord(value.replace(REDACTED, "…")).replaceAll(/\$\{env:(\w+)\}/g, `'"$$$1"'`);
+    return /insecure|location/.test(name) ? flag : `${flag} ${word}`;
+  });
 }
 
 function publishing({ path: queue, headers, body }: HttpRequest): string {
