@@ -118,3 +118,21 @@ test("no record is left of a scenario that is gone", async () => {
   const files = await readdir(PLANS);
   expect(files.filter((file) => !known.includes(file))).toEqual([]);
 });
+
+test.each([
+  "same-key-other-caller",
+  "distinct-keys-at-once",
+  "failure-before-effect",
+  "holder-killed",
+  "expired-lease",
+  "expired-retention",
+])("%s uses each operation in a whole run, and only the first one in a quick run", (id) => {
+  const scenario = scenarios.find((one) => one.id === id) ?? expect.fail();
+  const [first] = richTarget.endpoints;
+  const others = Array.from({ length: 11 }, (_, index) => ({ ...first, name: `other-${index}` }));
+  const countOf = (isCoreOnly: boolean) => {
+    const plan = scenario.plan({ ...contextFor(richTarget, scenario), endpoints: [first, ...others], isCoreOnly });
+    return new Set(requestsIn(Array.isArray(plan) ? plan : []).map(({ endpoint }) => endpoint)).size;
+  };
+  expect([countOf(false), countOf(true)]).toEqual([12, 1]);
+});
