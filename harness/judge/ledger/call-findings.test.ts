@@ -259,7 +259,7 @@ test("a read with a parameter that is not modelled prevents a pass, and is not b
     charge(10),
     charge(11, { noun: "read", result: "undeclared", parameter: "x" }),
   ]);
-  expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('stripe: { ignoredParameters: ["x"] }')]);
+  expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('stripe.ignoredParameters: ["x"]')]);
   expect(warnings).toEqual([expect.stringContaining("not to blame")]);
 });
 

@@ -264,7 +264,7 @@ export function keyLines(dependency: string): { readonly honoured: string; reado
 /** The line that lets an undeclared call through. */
 export function routeLine({ dependency, route, parameter }: Route & Pick<OutboundCall, "parameter">): string {
   if (parameter !== undefined)
-    return dependencyLine(dependency, `ignoredParameters: ${JSON.stringify(parameter.split(", "))}`);
+    return `dependencies.${dependency}.ignoredParameters: ${JSON.stringify(parameter.split(", "))}`;
   return responseLine({ dependency, route }, { status: 200, headers: {}, body: {} });
 }
 

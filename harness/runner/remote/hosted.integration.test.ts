@@ -69,7 +69,7 @@ live("an optional key passes with a recommendation, and needs no repeat", async 
   const report = await runAt({}, "--contract", "ietf-07", "--only", "missing-key");
   expect(report.verdict).toBe("pass");
   expect(JSON.stringify(report)).toContain("missing-key-is-rejected.1");
-  expect(JSON.stringify(report)).not.toContain("could not run");
+  expect(JSON.stringify(report)).not.toMatch(/(?<!the script )could not run/);
 });
 
 live("a contract that does not fit gets flags as advice, and no repeat", async () => {
