@@ -5,7 +5,7 @@ import { isNumeric, type StateChange, type StateDifference, siteOfDifference } f
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isExtraRow } from "./differences.ts";
 import { isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
-import { isBookkeeping, isNamedAsRecord } from "./roles/names.ts";
+import { isAuditOfTry, isHigherCount } from "./roles/marks-of-tries.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { countsTries, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
@@ -23,26 +23,11 @@ export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): 
   const isOnlyWrite = isOnlyPlace(group, change.place);
   // A real quantity can look like a retry counter, as when `seats` goes from 1 to 2, so never excuse it.
   if (owner === "request" && (isOnlyWrite || isKnownQuantity(group, siteOfDifference(difference)))) return false;
-  // A version counts each update of the row, so even one clean request takes it beyond 1.
-  const [usual, most] = isBookkeeping(difference.column) ? [/^\d?$/, /^\d\d?$/] : [/^[01]?$/, /^\d$/];
-  const isCount = most.test(actual ?? "") && usual.test(expected ?? "") && Number(actual) > Number(expected);
+  const isCount = isHigherCount(difference);
   const isError = expected === null && actual?.startsWith("[") === true;
   const isLaterTime = laterBy !== undefined || (expected === null && actual === "<today>");
   const notesFailure = isError || (owner === "job" && isLaterTime);
   return isCount || (isDisturbed(trial) && notesFailure);
-}
-
-/**
- * Whether the row only says that a table of keys or jobs has changed, as an audit trigger does.
- * The service never reads the row, and the table that it names is compared itself.
- */
-function isAuditOfTry(group: RouteGroup, difference: StateDifference): boolean {
-  const { place, cells } = difference.change;
-  const { holdsKey = [], polled = [] } = group.facts.evidence ?? {};
-  const namesTable = [...holdsKey, ...polled].some((table) => table !== place && Object.values(cells).includes(table));
-  return (
-    namesTable && group.facts.unread.includes(place) && isNamedAsRecord(place) && !hasClearQuantity(group, difference)
-  );
 }
 
 export function isLeftLock({ group, trial, clean, difference }: DifferenceContext): boolean {

@@ -1,7 +1,7 @@
 /** Trials for requests that must take effect only once: late retries, and reuse of the idempotency key by other requests. */
 
 import { formIn } from "../../model/run/route-identity.ts";
-import { type CellGap } from "../../model/run/scorecard.ts";
+import type { CellGap } from "../../model/run/scorecard.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { holds } from "../play/state/checkpoint.ts";
 import { clientIdsOf, isNamedAsId, isRandom } from "../record/identity/client-ids.ts";
