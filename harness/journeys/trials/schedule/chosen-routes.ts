@@ -5,8 +5,8 @@ import { TestFailure } from "../../record/record-test.ts";
 
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
-  /** Maps each route seen so far to the name that earlier releases gave it. */
-  readonly #formerNames = new Map<string, string>();
+  /** Maps each route seen so far to the names that earlier releases gave it. */
+  readonly #formerNames = new Map<string, Set<string>>();
   /** One fallback route for each journey, which a shard tests if no route was assigned to it. */
   readonly spares = new Map<string, string>();
 
@@ -16,7 +16,7 @@ export class ChosenRoutes {
 
   wants(journey: string, { route, formerName, answer }: JourneyRequest): boolean {
     const { routes, shard } = this.#choice;
-    this.#formerNames.set(route, formerName);
+    this.#formerNames.set(route, (this.#formerNames.get(route) ?? new Set<string>()).add(formerName));
     if (routes?.every((text) => !this.#names(text, route))) return false;
     if (shard === undefined) return true;
     if (answer !== "untested") this.spares.set(journey, route);
@@ -43,6 +43,6 @@ export class ChosenRoutes {
 
   /** Whether a `--route` value matches the route, by its current name or by its name in earlier releases. */
   #names(text: string, route: string): boolean {
-    return [route, this.#formerNames.get(route) ?? route].some((name) => namesRoute(text, name));
+    return [route, ...(this.#formerNames.get(route) ?? [])].some((name) => namesRoute(text, name));
   }
 }
