@@ -9,7 +9,9 @@ import type { Repair, Seen } from "./repairs/seen.ts";
  */
 export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
   const steps = [repair?.about, repair?.sharedStep, ...likelyDeeds(seen).map(({ step }) => step)];
-  return steps.find((step) => step?.source)?.source;
+  const step = steps.find((one) => one?.source);
+  // A search finds only some statements, so the next one with a line may be far from the defect.
+  return step?.isSearched && repair?.about && step !== repair.about ? undefined : step?.source;
 }
 
 function likelyDeeds({ deeds, statements, effects, last, route, history, violation }: Seen): readonly Deed[] {

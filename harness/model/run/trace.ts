@@ -39,6 +39,8 @@ interface Step extends StepSource {
   readonly names: readonly string[];
   /** The lines of the project that sent it, the innermost first. Left out: not known. */
   readonly source?: Source;
+  /** `source` comes from a search for the text of the step, and not from a stack. */
+  readonly isSearched?: true;
 }
 
 export interface TracedStatement extends Step {

@@ -32,6 +32,18 @@ export const wrongStatus: Check = ({ replies }, { wrong }) =>
   replies.some(({ step, status }) => step === wrong?.step && status === wrong.status) &&
   `a request got ${wrong?.status}, as in the report`;
 
+export const missingHeader: Check = ({ replies }, { wrong }) => {
+  const { step, status, header = "" } = wrong ?? {};
+  const own = replies.filter((one) => one.step === step && one.status === status);
+  // The first success of a burst is no replay.
+  const excused = step === 0 && own[0]?.ok ? 1 : 0;
+  if (own.length <= excused) return undefined;
+  return (
+    own.filter(({ headers }) => !headers.has(header)).length > excused &&
+    `a response with ${status} lacks the header ${header}`
+  );
+};
+
 export const twoWinners: Check = async ({ replies }, _plan, play) => {
   const winners = replies.filter(({ ok }) => ok).map(({ request }) => [request]);
   if (winners.length < 2) return false;
@@ -77,9 +89,10 @@ export const otherRead: Check = async (round, plan, play, memory) => {
   for (const order of orders) {
     const [earlier, control] = [memory.get(`${order}`), changesOf(await play(order.map((one) => [one])))];
     memory.set(`${order}`, control);
-    const steady = [...control].filter(([name, value]) => earlier?.get(name) === value);
+    // A number that the control runs leave alone may still move in steps, as a count of pages does.
+    const steady = [...control].filter(([name, value]) => earlier?.get(name) === value && value !== "changed by 0");
     const [name, expected] = steady.find(([one, value]) => got(one) !== value) ?? [];
-    const showsWork = steady.some(([one, value]) => addsUp(one) && /^changed by (?!0$)/.test(value));
+    const showsWork = steady.some(([one, value]) => addsUp(one) && value.startsWith("changed"));
     results.push(name ? `${name} ${got(name)}. In a control run it ${expected}` : showsWork ? false : undefined);
   }
   return results.includes(false) ? false : results.includes(undefined) ? undefined : results[0];

@@ -54,7 +54,7 @@ export function operationRequests(
       );
   const requestOf = ({ request: { method, path, headers, body }, caller, credential }: Attempt): ScriptRequest => {
     const user = credential === undefined ? caller : `${caller}_${credential + 2}`;
-    const pairs = Object.entries(headers).map(([name, value]) => [
+    const pairs = Object.entries({ ...headers, ...usualFor(headers, caller) }).map(([name, value]) => [
       name,
       value === `[${caller}]` || value.includes(REDACTED) ? secret(variableOf(user, name)) : template(value),
     ]);
@@ -73,6 +73,12 @@ export function operationRequests(
     steps: steps.map((step) => step.map(({ attempt }) => [...distinct.keys()].indexOf(textOf(attempt)))),
     reads,
   };
+}
+
+/** The history hides each header of a caller. These are no secrets, so the user need not set a variable for them. */
+function usualFor(headers: Attempt["request"]["headers"], caller: string): Record<string, string> {
+  const usual = { accept: "application/json, */*", "accept-encoding": "identity", "user-agent": "node" };
+  return Object.fromEntries(Object.entries(usual).filter(([name]) => headers[name] === `[${caller}]`));
 }
 
 function withoutDashes(text: string): string {

@@ -10,7 +10,7 @@ import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import type { ReportedViolation } from "../report.ts";
 import { NEEDS_DELAY, NEEDS_FAULT, type ReportedScript } from "../reported-script.ts";
-import { foreignResult, listedTwice, severalResults, wrongStatus } from "./checks.ts";
+import { foreignResult, listedTwice, missingHeader, severalResults, wrongStatus } from "./checks.ts";
 import { operationRequests } from "./operation-requests.ts";
 import type { Check, ScriptPlan } from "./runtime.ts";
 import { scriptOf } from "./script-text.ts";
@@ -70,6 +70,7 @@ function scriptFor(violation: ReportedViolation, history: History): ReportedScri
   const requests = operationRequests(steps, history.run, violation.harm === "twice");
   if ("whyNot" in requests) return requests;
   const { checks, ...compared } = checksOf(history, violation, steps, own as RecordedResponse[]);
+  if (checks.length === 0 && !violation.harm) return { whyNot: "a script cannot check this promise" };
   const rounds = sent.length > steps.length ? Math.floor(BOUNDS.writes / sent.length) : 1;
   const plan = {
     ...requests,
@@ -104,13 +105,15 @@ function stepsOf(attempts: readonly Recorded[], named: readonly Recorded[]): Ste
 
 function checksOf(
   history: History,
-  { kind, harm, attempts, message }: ReportedViolation,
+  { kind, harm, attempts, message, header }: ReportedViolation,
   steps: Steps,
   responses: readonly RecordedResponse[],
 ): Pick<ScriptPlan, "fields" | "wrong"> & { readonly checks: readonly Check[] } {
   const successes = responses.filter(({ outcome }) => outcome.status < 400);
   const last = responses.find(({ attempt }) => attempt.id === attempts.at(-1));
   const step = steps.findIndex((some) => some.some((one) => one === last));
+  if (last && step >= 0 && header && (kind === "missing-header" || kind === "missing-replay-marker"))
+    return { fields: [], wrong: { step, status: last.outcome.status, header }, checks: [missingHeader] };
   // A correct service accepts one request of a burst too, so a success there shows nothing.
   if (last && step >= 0 && OF_STATUS.includes(kind) && (steps[step]?.length === 1 || !successes.includes(last)))
     return { fields: [], wrong: { step, status: last.outcome.status }, checks: [wrongStatus] };

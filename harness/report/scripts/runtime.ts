@@ -14,8 +14,8 @@ export interface ScriptPlan extends ScriptRequests {
   readonly isOneOperation?: true;
   /** The fields of a response that the checks compare. */
   readonly fields: readonly string[];
-  /** The status that broke a promise, and the step that got it. */
-  readonly wrong?: { readonly step: number; readonly status: number };
+  /** The response that broke a promise: its step, its status, and the header that it lacked. */
+  readonly wrong?: { readonly step: number; readonly status: number; readonly header?: string };
   /** How to see the harm in the store. */
   readonly query: readonly string[];
 }
@@ -24,6 +24,7 @@ export interface Reply {
   readonly status: number;
   readonly ok: boolean;
   readonly text: string;
+  readonly headers: Headers;
   readonly fields: ReadonlyMap<string, string>;
 }
 
@@ -70,7 +71,7 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     const [{ status }, text] = [response, await response.text()];
     const fields = fieldsOf(text, ...["set-cookie", "location"].map((name) => response.headers.get(name) ?? ""));
     for (const [name, field] of Object.entries(saves)) values.set(name, fields.get(field) ?? "");
-    return { status, ok: status < 400 && !fields.has("/errors/0/message"), text, fields };
+    return { status, ok: status < 400 && !fields.has("/errors/0/message"), text, fields, headers: response.headers };
   }
 
   return async function play(steps): Promise<Round> {

@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { ScriptValues } from "../../journeys/record/script/script-values.ts";
-import { changedRetry, foreignResult, otherRead, severalResults, twoWinners } from "./checks.ts";
+import { changedRetry, foreignResult, missingHeader, otherRead, severalResults, twoWinners } from "./checks.ts";
 import type { Check, ScriptPlan } from "./runtime.ts";
 import { scriptOf } from "./script-text.ts";
 
@@ -65,7 +65,8 @@ function walletWith(defect: string) {
       return [201, { id: wallets.push({ email, token, balance: 100 }) - 1, token }];
     }
     if (!wallet || request.headers.authorization !== `Bearer ${wallet.token}`) return [401];
-    if (request.method === "GET") return [200, { balance: wallet.balance, noise: Math.random() }];
+    if (request.method === "GET")
+      return [200, { balance: wallet.balance, noise: Math.random(), pages: Math.ceil(payments.size / 2) }];
     const known = defect === "ignores keys" ? undefined : payments.get(key);
     if (note !== NOTE || ((!known || defect === "checks funds first") && wallet.balance < amount)) return [400];
     if (known) return known.amount === amount || defect === "ignores payloads" ? [201, known] : [422];
@@ -110,6 +111,12 @@ test.each([
 ])("a script fails a service that %s with '%s', and passes its repair", async (defect, words, check, steps) => {
   expect(await runScript(defect, [check], { steps })).toMatch(new RegExp(`^1 .*FAIL: .*${words}`, "s"));
   expect(await runScript("", [check], { steps })).toMatch(/^0 .*PASS/s);
+});
+
+test("a script fails a replay only for a header that it lacks", async () => {
+  const run = (header: string) => runScript("", [missingHeader], { wrong: { step: 1, status: 201, header } });
+  expect(await run("idempotent-replayed")).toMatch(/^1 .*lacks the header/s);
+  expect(await run("date")).toMatch(/^0 /);
 });
 
 test("a script that cannot see the harm prints the query, and does not pass", async () => {

@@ -20,6 +20,7 @@ test.each([
     1,
   ],
   ["a single comparison", READ, 'Where("key = ?")', undefined],
+  ["a call beside a route with its path", "POST /mails", 'r.Post("/mails", h)\npost(base+"/mails")', 2],
   ["two places", READ, `a("${READ}")\nb("${READ}")`, undefined],
   ["a comment", READ, `// a("${READ}")`, undefined],
   ["a longer statement", READ, `a("${READ} for update")\nb("${READ}" + " limit 1")`, undefined],

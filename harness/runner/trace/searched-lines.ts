@@ -32,8 +32,9 @@ const finders = onceFor(({ directory, file, texts }: Target) => {
 export function withSearchedLines(steps: readonly TracedStep[], target: Target): readonly TracedStep[] {
   if (target.file.start?.lines === false || steps.some(({ source }) => source)) return steps;
   return steps.map((step) => {
-    const line = step.type === "statement" && SQL.test(step.text) ? finders(target)(step.text) : undefined;
-    return line ? { ...step, source: [line] } : step;
+    const text = step.type === "call" ? step.route : step.type === "statement" && SQL.test(step.text) && step.text;
+    const line = text ? finders(target)(text) : undefined;
+    return line ? { ...step, source: [line], isSearched: true } : step;
   });
 }
 
@@ -61,6 +62,9 @@ export function lineFinder(texts: readonly Text[]): (statement: string) => Sourc
 }
 
 function patternOf(sql: string): RegExp {
+  // The path of a call follows a base URL. That tells it from a route of the service itself.
+  const [, path] = /^[A-Z]+ (\/.+)/.exec(sql) ?? [];
+  if (path) return new RegExp(`(?:\\+ ?"|%s)${path.replace(/\W/g, "\\$&")}"`, "g");
   const tokens = (sql.match(TOKEN) ?? []).map((one) =>
     one === "…" ? OMITTED : /^(\?|\$\d+)$/.test(one) ? VALUE : one.replace(/\W/, "\\$&"),
   );

@@ -109,7 +109,7 @@ export function severalTransactions({ first, last, fitsTransaction, trial: { pla
     id: "commit-writes-together",
     about: kept.step,
     title: "commit all writes of the request in one transaction",
-    text: "A fault between two transactions leaves one without the other.",
+    text: `Run this statement in the transaction that writes to ${place}, on the same connection. A fault between two transactions leaves one without the other.`,
     facts: [`${quoted(kept)} is committed, and the later write to ${place} is not.`],
   };
 }

@@ -22,6 +22,7 @@ export function jobIgnoresKey(seen: Seen): Repair | undefined {
       isStatement(late)
         ? `Let a worker poll for open rows. It must lock a row and mark it as done in ${transactionOf(seen)}.`
         : "Let a worker poll for open rows. It must send the call with a provider key that is made from the row, and mark the row as done afterwards.",
+      "Retry a failed job later, so that it does not block the others.",
     ].join("\n"),
     facts: [`No statement looks for the key, so the background work (${placeOf(late)}) runs for each request.`],
   };

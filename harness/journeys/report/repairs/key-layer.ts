@@ -57,10 +57,10 @@ export function claimSteps(seen: Seen): string {
   const hasProviderKey = seen.deeds.filter(isCall).some(({ step }) => step.key ?? step.undeclaredKey);
   return [
     `Insert the key into ${table} as the first statement of ${transactionOf(seen)}, on the same connection. A middleware must pass that transaction to its handler.${hasIndex ? "" : " The key needs a unique index."}`,
-    "If the key exists, do no work: read its row, and send the stored response.",
+    "Insert it with an empty response, and let a conflict insert nothing. After a conflict, do no work: read the row, and send its response.",
     "Store the response in that transaction too, and respond after the commit. Roll back after an error or a refusal, which frees the key. Never go on after a failed statement.",
     ofKey.some((one) => !isSql(one)) &&
-      "Redis cannot commit with SQL. Remove its lock, and keep it at most as a cache. Move its checks of the user and the payload to SQL.",
+      "Redis cannot commit with SQL. Remove its lock, and keep it at most as a cache. Move its scope, its check of the payload, and its expiry to SQL.",
     hasCall &&
       !hasProviderKey &&
       "A rollback cannot undo a call, so send each call with a provider key that is made from this key.",
