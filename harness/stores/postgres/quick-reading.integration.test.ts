@@ -79,6 +79,9 @@ test("each kind of change gives the state that a full reading gives", async () =
       for one in select oid::regprocedure from pg_proc where proname ~ '^idemproof_read'
       loop execute 'drop function ' || one; end loop; end $$; ${REQUEST}`,
   ]) {
+    // After a small change, the next reading tries the function first.
+    await service.query(REQUEST);
+    await store.read();
     await service.query(change);
     await expectAsInFull(store);
   }

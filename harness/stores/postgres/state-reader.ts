@@ -68,7 +68,7 @@ export class StateReader implements AsyncDisposable {
   #tables: ReadonlyMap<string, TableState> = new Map();
   #snapshot = "";
   #schemaMark = "";
-  /** The value of `#guard` at the last full reading. Null: any commit needs another full reading. */
+  /** The schema mark and `#guard` at the last full reading. Null: any commit needs another full reading. */
   #guardValue: string | null = null;
 
   constructor(session: PostgresSession) {
@@ -82,7 +82,8 @@ export class StateReader implements AsyncDisposable {
     const unwatched = this.schema.tables.filter(({ name }) => this.#known.get(name)?.trigger === undefined);
     await this.#log.watch(worthWatching(unwatched, ({ name }) => this.#tables.get(name)?.rows.size ?? 0));
     if (this.#snapshot === "") return;
-    await this.#quick.define(this.schema, { guard: this.#guard, hasLoggedWrites: this.#log.hasWrites });
+    const guard = `concat((${SCHEMA_MARK}), ${this.#guard})`;
+    await this.#quick.define(this.schema, { guard, hasLoggedWrites: this.#log.hasWrites });
   }
 
   /** Runs the statements of `before`, and reads in the same round trip. Null: the change needs `read`. */
@@ -108,8 +109,9 @@ export class StateReader implements AsyncDisposable {
     // The end of any transaction that wrote changes this text.
     const { snapshot } = (await this.#session.query("select txid_current_snapshot()::text as snapshot")).rows[0];
     if (snapshot !== this.#snapshot) {
+      const before = this.#tables;
       this.#guardValue = null;
-      const [schemaMark, guard = null] = await this.#values([SCHEMA_MARK, `select ${this.#guard}`]);
+      const [schemaMark, guard] = await this.#values([SCHEMA_MARK, `select ${this.#guard}`]);
       await this.#readSchema(schemaMark ?? "");
       this.hidden = {
         views: (await this.#session.query<View>({ name: "views", text: VIEWS })).rows,
@@ -117,8 +119,7 @@ export class StateReader implements AsyncDisposable {
       };
       await this.#readTables();
       this.#snapshot = snapshot;
-      // The guard does not cover the contents of large objects.
-      if (this.hidden.largeObjects.length === 0) this.#guardValue = guard;
+      if (!this.#expectsFullReading(before)) this.#guardValue = `${schemaMark}${guard}`;
     }
     return this.#stateWith(await this.#values(this.schema.sequences.map(selectNextOf)));
   }
@@ -138,10 +139,16 @@ export class StateReader implements AsyncDisposable {
     await this.#log[Symbol.asyncDispose]();
   }
 
-  /** An expression that changes with the schema, the views, the number of large objects, and the triggers of the log. */
+  /** An expression that changes with the views, the number of large objects, and the triggers of the log. */
   get #guard(): string {
-    const queries = [SCHEMA_MARK, VIEWS, COUNT_LARGE_OBJECTS, ...this.#log.guards];
+    const queries = [VIEWS, COUNT_LARGE_OBJECTS, ...this.#log.guards];
     return `concat(${queries.map((query) => `array(select one::text from (${query}) one)`)})`;
+  }
+
+  /** No guard covers the contents of large objects. A large table that has changed will change again at the restore. */
+  #expectsFullReading(before: StoreState["tables"]): boolean {
+    if (this.hidden.largeObjects.length > 0) return true;
+    return [...before].some(([name, old]) => old.rows.size > SMALL_TABLE_ROWS && old !== this.#tables.get(name));
   }
 
   #stateWith(next: readonly (string | null)[]): StoreState {
