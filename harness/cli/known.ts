@@ -3,10 +3,13 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Command } from "commander";
 import { saveKnown } from "../api/failures/save-known.ts";
+import { judgedFile } from "../api/judged-file.ts";
 import { readKnown } from "../api/reports/report-file.ts";
+import { reportOf } from "../api/reports/run-report.ts";
 import { escaped } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import { knownFileOf } from "../report/known.ts";
 import { type KnownFile, knownFileText } from "../report/known-file.ts";
 import type { Report } from "../report/report.ts";
@@ -39,7 +42,7 @@ async function known(given: readonly string[], { save }: { readonly save?: boole
 
 /** The first report of a target file with several parts stands for all of them. */
 async function withOtherParts(path: string): Promise<readonly (Report | KnownFile)[]> {
-  const first = await readKnown(path);
+  const first = await withJoinedCauses(path);
   const parts = ("verdict" in first && first.whole?.parts) || [];
   const others = parts.flatMap(({ name, folder }) => {
     const other = join(dirname(path), folder, "report.json");
@@ -49,5 +52,13 @@ async function withOtherParts(path: string): Promise<readonly (Report | KnownFil
     warn(`${path} does not have the failures of the part ${name}: add its report.json to the command`);
     return [];
   });
-  return [first, ...(await Promise.all(others.map(readKnown)))];
+  return [first, ...(await Promise.all(others.map(withJoinedCauses)))];
+}
+
+/** A run keeps a new failure apart from a known one with the same cause. Once both are known, they count as one. */
+async function withJoinedCauses(path: string): Promise<Report | KnownFile> {
+  const [file, history] = [await readKnown(path), join(dirname(path), "history.ndjson")];
+  if (!("verdict" in file) || !file.known?.new.some(({ trial }) => trial) || !existsSync(history)) return file;
+  const { startedAt, version, causes } = reportOf(await judgedFile(history, invariants, {}));
+  return causes && startedAt === file.startedAt && version === file.version ? { ...file, causes } : file;
 }

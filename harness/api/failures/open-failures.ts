@@ -13,7 +13,7 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
 import type { Story } from "../../report/failures/story.ts";
-import type { Report } from "../../report/report.ts";
+import type { Report, ReportedViolation } from "../../report/report.ts";
 import { shownFailure } from "../../report/reporters/failures/shown-failure.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { headlineOf } from "../../report/reporters/html/headline.ts";
@@ -64,25 +64,32 @@ async function keep(report: Report, reports: string, stories: readonly Story[]):
     FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
   );
   const found = causes.map((cause) => {
-    const { id, invariant, message, advice, trigger, route } = cause.lead;
-    const ofRoute = route && `${route.name} ${route.disturbance} ${route.places[0]} ${advice?.id}`;
+    const { id, invariant, message } = cause.lead;
     const headline = headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === id) ?? null);
     return {
       violation: id,
       invariant,
       message,
       headline,
-      cause: ofRoute ?? advice?.id ?? `${invariant} ${trigger}`,
+      cause: causeOf(cause.lead),
       run,
     };
   });
   await using _ = await lock(directory);
   const before = await listIn(directory);
-  const failures = [...found, ...before.filter((old) => !found.some((one) => replaces(one, old)))];
+  // `again` checks all trials of a journey's failure, so an older entry for one of them is not needed.
+  const joined = causes.flatMap(({ others }) => others.filter(({ route }) => route)).map(causeOf);
+  const isReplaced = (old: OpenFailure) => joined.includes(old.cause ?? "") || found.some((one) => replaces(one, old));
+  const failures = [...found, ...before.filter((old) => !isReplaced(old))];
   await writeList(directory, failures);
   // Newer evidence of the same failures replaces the older one, or the folder would grow with every run.
   const replaced = before.filter((one) => failures.every((other) => other.run !== one.run));
   await Promise.all(replaced.map((one) => rm(join(directory, one.run), { recursive: true, force: true })));
+}
+
+function causeOf({ invariant, advice, trigger, route }: ReportedViolation): string {
+  const ofRoute = route && `${route.name} ${route.disturbance} ${route.places[0]} ${advice?.id}`;
+  return ofRoute ?? advice?.id ?? `${invariant} ${trigger}`;
 }
 
 function replaces(one: OpenFailure, old: OpenFailure): boolean {
