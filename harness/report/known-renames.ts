@@ -6,6 +6,7 @@
 import { routeAt } from "../model/run/outbound.ts";
 import { baseNameOf } from "../model/run/writes.ts";
 import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
+import { withJoinedCommits } from "./known-commits.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routeViolationsIn } from "./known-routes.ts";
 import { unknownIn } from "./known-trials.ts";
@@ -15,6 +16,8 @@ import type { ReportedTrial } from "./reported-route.ts";
 export interface RouteToday {
   readonly route: string;
   readonly writes: readonly string[];
+  /** The names of all its trials. Left out while the run goes on. */
+  readonly played?: readonly string[];
   /** Its trials that ended wrong. */
   readonly failed: readonly ReportedTrial[];
 }
@@ -30,6 +33,7 @@ export function routesToday(report: Report): readonly RouteToday[] {
   return (report.routes ?? []).map(({ route, writes = [], trials = [], doubts = [] }) => ({
     route,
     writes,
+    played: trials.map(({ name }) => name),
     failed: [
       ...failures.flatMap(({ name, identity }) => (name === route && identity) || []),
       ...[...trials, ...doubts.flatMap(({ trial }) => trial ?? [])].filter(({ wrong }) => wrong),
@@ -37,7 +41,7 @@ export function routesToday(report: Report): readonly RouteToday[] {
   }));
 }
 
-/** Returns the files with today's names of their tables. */
+/** Returns the files with today's names of their tables and commits, or the given list itself if none has changed. */
 export function withRenames(given: readonly KnownFile[], routes: readonly RouteToday[]) {
   let files = given;
   const renamed: Rename[] = [];
@@ -46,6 +50,10 @@ export function withRenames(given: readonly KnownFile[], routes: readonly RouteT
       files = applied(files, next);
       renamed.push(next);
     }
+  for (const { route, played = [], failed } of routes) {
+    const names = failed.map(({ name }) => name);
+    files = withJoinedCommits(files, route, played, names);
+  }
   return { files, renamed };
 }
 

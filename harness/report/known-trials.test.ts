@@ -223,3 +223,9 @@ test("a passing gate of 60 routes shows at most 40 lines, and folds its known fa
   }
   expect(htmlReport(gate, [])).toMatch(/<details><summary>! 1 known failure<\/summary><section class="cause"/);
 });
+
+test("a known failure follows its commit into a transaction, unless that commit remains or more is damaged", () => {
+  const joined = { ...KILL, name: "a kill before a commit of mails" };
+  const runs = [[played(joined)], [played(joined, TABLES)], [right(KILL), played(joined)]];
+  expect(runs.map((now) => compared([played(KILL), right(joined)], now).result)).toEqual(["pass", "fail", "fail"]);
+});

@@ -50,8 +50,8 @@ export function makeReport(judgement: Judgement, journeys: JourneyReport, known?
     }),
   };
   const whole = { ...summed, ...routesIn(judgement, summed, journeys) };
-  const { files, renamed } = withRenames(known ?? [], routesToday(whole));
-  return renamed.length === 0 ? whole : makeReport(judgement, journeys, files);
+  const files = known && withRenames(known, routesToday(whole)).files;
+  return files === known ? whole : makeReport(judgement, journeys, files);
 }
 
 function withoutSummary(
