@@ -105,7 +105,7 @@ function stepsOf(attempts: readonly Recorded[], named: readonly Recorded[]): Ste
 
 function checksOf(
   history: History,
-  { kind, harm, attempts, message, header }: ReportedViolation,
+  { kind, harm, attempts, message, header = history.contract.replay.marker?.header }: ReportedViolation,
   steps: Steps,
   responses: readonly RecordedResponse[],
 ): Pick<ScriptPlan, "fields" | "wrong"> & { readonly checks: readonly Check[] } {
