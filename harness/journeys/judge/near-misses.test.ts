@@ -217,3 +217,10 @@ test("a repeat with an old key may renew its claim, unless that row is its only 
   );
   expect(actual.map((one) => one && levelOf(one))).toEqual(["note", "failure"]);
 });
+
+test("a lost mail is a question after a success, and a failure if the request has failed for it", () => {
+  const route = keyless([order(), mail()], { faultMay: { [mail().place]: "repeat" } });
+  const fault = { id: "call-failed", member: "A", place: mail().place } as const;
+  const actual = ["A201", "A500 A409"].map((told) => assess(route, played(told, [order()], { kind: "fault", fault })));
+  expect(actual.map((one) => one && levelOf(one))).toEqual(["question", "failure"]);
+});

@@ -175,9 +175,10 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "lost-call",
     level: "question",
-    when: "After a fault, a call is missing that the target file allows to be repeated, but not to be lost",
+    when: "After a fault, a call is missing that the target file allows to be repeated, but not to be lost. This does not excuse a call whose failure fails the request for good",
     because: "it may be sent on a best-effort basis",
-    applies: (context) => context.difference.side === "missing" && mayBeLostOrRepeated(context) !== undefined,
+    applies: (context) =>
+      context.difference.side === "missing" && mayBeLostOrRepeated(context) !== undefined && !failsRequest(context),
   },
   {
     id: "healed",
@@ -327,4 +328,10 @@ function runsAgain({ group }: Case): boolean {
 
 function isSometimesMissing({ group, difference }: Case): boolean {
   return difference.side === "missing" && isListedIn(group.rules.sometimes ?? [], difference);
+}
+
+/** Whether the service has answered the failure of this call with a 5xx, and no retry has succeeded. */
+function failsRequest({ trial, difference }: Case): boolean {
+  const isFailed = trial.fault?.id === "call-failed" && trial.fault.place === difference.change.place;
+  return isFailed && !hasSuccess(trial) && (trial.end.responses[0]?.status ?? 0) >= 500;
 }

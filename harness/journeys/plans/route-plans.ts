@@ -167,12 +167,14 @@ export function killTrials(
 }
 
 /** Whether a commit and a call follow each other somewhere, in either order, and none of the plans kills between them. */
-export function lacksKillAtCall({ points }: Handler, plans: readonly TrialPlan[]): boolean {
+export function lacksKillAtCall({ points }: Handler, plans: readonly TrialPlan[], hasRows: boolean): boolean {
   const effects = points.flatMap(({ isDurable, at }) => (isDurable ? at : []));
   const killed = plans.flatMap(({ steps: [step] }) =>
     step?.do === "fail" && !step.fault.isAfter ? step.fault.at : [],
   );
   const isCall = (at: HandlerPoint | undefined): boolean => at?.kind === "call";
+  // No proxy sees the commits of SQLite, so they may come before any call.
+  if (hasRows && effects.every(isCall)) return effects.some((at) => !killed.includes(at));
   return effects.some((at, index) => index > 0 && isCall(at) !== isCall(effects[index - 1]) && !killed.includes(at));
 }
 

@@ -127,7 +127,8 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   if (plans.length > 0 && !isDeepStrictEqual(plans, killTrials(own, extent.isQuick, { ...facts, stops })))
     run.noteGap("crash", "limit", "--quick leaves out the crash at a step where an error went wrong. Run without it");
 
-  if (plans.length > 0 && lacksKillAtCall(handler, plans))
+  const hasRows = (await run.plays.of([run.name])).trial.end.changes.some(({ kind }) => kind !== "call");
+  if (plans.length > 0 && lacksKillAtCall(handler, plans, hasRows))
     run.noteGap(
       "crash",
       "partial",
